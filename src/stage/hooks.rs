@@ -35,10 +35,11 @@ fn viewport(props: &StageViewProps, width: f64, height: f64) -> Viewport {
 
 /// Returns what the places of the nodes and clients depend on, apart from the viewport and a block tree.
 fn places_key(cluster: &ClusterView) -> impl PartialEq + use<> {
-    let unused_clients: Vec<bool> = cluster.clients.iter().map(|it| it.is_unused).collect();
+    let clients = cluster.clients.iter();
+    let clients = Vec::from_iter(clients.map(|it| (it.is_unused, cluster.home_of(it))));
     let members = (
         cluster.nodes.len(),
-        unused_clients,
+        clients,
         cluster.sides.clone(),
         cluster.datacenters.clone(),
     );

@@ -16,7 +16,7 @@ use quorate_render::viewport::Viewport;
 use quorate_run::Run;
 use quorate_run::probe::diagnose;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::{ClusterView, Layer, diagnosed_cluster_view};
+use quorate_view::{ClusterView, diagnosed_cluster_view};
 use yew::prelude::*;
 
 /// The size of a picture on a phone, in pixels.
@@ -52,9 +52,7 @@ pub(crate) fn at_time(staging: Staging<'_>, time: Micros, lang: Lang) -> Picture
 /// Draws `cluster` at the run's cursor. The picture's title describes each node.
 pub fn stage(run: &Run, cluster: &ClusterView, layout: LayoutName, lang: Lang) -> Picture {
     let arrangement = Arrangement::from_layout(layout, cluster.coordinator);
-    let has_counts =
-        cluster.shows(Layer::Counts) || cluster.hidden_layers.holds_back(Layer::Counts);
-    let height = if has_counts {
+    let height = if cluster.needs_room_for_counts() {
         HEIGHT
     } else {
         HEIGHT_WITHOUT_COUNTS

@@ -410,7 +410,10 @@ impl<'a> RenderedStage<'a> {
                 .filter(|(_, disc)| polygon_contains(corners, disc.center));
             let inside: NodeSet = inside.map(|(node, _)| node).collect();
             let mut quorums = self.tallies().filter(|tally| tally.outcome.is_success());
-            if !quorums.any(|tally| tally.counted_voters() == inside) {
+            let choice = self.cluster.spotlight.unlearned_choice;
+            if !quorums.any(|tally| tally.counted_voters() == inside)
+                && choice.is_none_or(|choice| choice.acceptors != inside)
+            {
                 problems.push(format!("a band holds {inside:?}, which is no quorum"));
             }
             let mut others = bands
@@ -428,7 +431,7 @@ impl<'a> RenderedStage<'a> {
         let links = self
             .groups
             .iter()
-            .filter(|it| it.kind == GroupKind::PendingRequest);
+            .filter(|it| matches!(it.kind, GroupKind::PendingRequest | GroupKind::LastContact));
         for group in links {
             let Some(Shape::Path(Outline::Path(path), _)) = group.shapes.first() else {
                 continue;

@@ -10,7 +10,7 @@ use quorate_protocol_api::view_model::{
 };
 use quorate_protocol_api::{MessageBody, Protocol};
 use quorate_run::probe::{Diagnosis, diagnose};
-use quorate_run::record::RecordedMessage;
+use quorate_run::record::{Operation, RecordedMessage};
 use quorate_run::tallies::Tallies;
 use quorate_run::{MessageId, Run, RunPosition, describe_command};
 use quorate_sim::action::{Action, TimedAction};
@@ -112,6 +112,7 @@ pub fn cluster_view_showing(
         components,
         coordinator,
         progress,
+        has_started: has_started(run),
         has_leader: info.has_leader,
         manual: ManualView::new(run),
         manual_since: run.is_manual().then(|| world.timer_clock(run.cursor().at)),
@@ -160,6 +161,8 @@ fn client_details(run: &Run, spotlight: &Spotlight) -> Vec<ClientDetail> {
             id: client.id,
             default_node: default_node(run, client.id),
             next_contact: world.next_contact(client.id),
+            last_contact: (client.pending.map(|pending| pending.node))
+                .or_else(|| last_contact(run, client.id)),
             pending: client
                 .pending
                 .map(|pending| (pending.command, pending.node, pending.attempts)),
@@ -190,12 +193,33 @@ pub(crate) fn is_unused(run: &Run, id: ClientId) -> bool {
     is_prepared && !run.has_user_actions() && !run.schedule().iter().any(involves_client)
 }
 
-/// Returns the client's last request and its response, unless that request is still pending.
-fn last_result(run: &Run, id: ClientId) -> Option<(Command, Response)> {
+fn has_started(run: &Run) -> bool {
+    let (trace, steps) = (run.trace(), run.cursor().world.steps());
+    trace.operations.iter().any(|op| op.is_invoked_by(steps))
+        || trace.tallies.before(steps).next().is_some()
+}
+
+fn last_operation(run: &Run, id: ClientId) -> Option<&Operation> {
     let steps = run.cursor().world.steps();
     let mut operations = run.trace().operations.iter().rev();
-    let last = operations.find(|op| op.id.client == id && op.is_invoked_by(steps))?;
-    Some((last.command, last.answered_by(steps)?.1))
+    operations.find(|op| op.id.client == id && op.is_invoked_by(steps))
+}
+
+/// Returns the client's last request and its response, unless that request is still pending.
+fn last_result(run: &Run, id: ClientId) -> Option<(Command, Response)> {
+    let last = last_operation(run, id)?;
+    let (_, response) = last.answered_by(run.cursor().world.steps())?;
+    Some((last.command, response))
+}
+
+/// Returns the recipient of the last message of a client whose latest request has ended.
+fn last_contact(run: &Run, id: ClientId) -> Option<NodeId> {
+    let last = last_operation(run, id)?;
+    let numbers =
+        first_message_of(run, last.invoke_step)..first_message_of(run, last.response_step);
+    let numbers = numbers.rev().take(MAX_MESSAGES_SEARCHED);
+    let mut keys = numbers.filter_map(|number| Some(run.trace().message(number)?.key));
+    keys.find(|key| key.from == id.into())?.to.node()
 }
 
 /// Returns the node that a client contacts first in the scenario. User actions are ignored so
@@ -203,7 +227,11 @@ fn last_result(run: &Run, id: ClientId) -> Option<(Command, Response)> {
 pub(crate) fn default_node(run: &Run, id: ClientId) -> NodeId {
     let mut schedule = run.initial_scenario().schedule.iter();
     let requested_node = schedule.find_map(|entry| match entry.action {
-        Action::Request { client, node, .. } if client == id => Some(node),
+        Action::Request { client, node, .. } | Action::RequestOnce { client, node, .. }
+            if client == id =>
+        {
+            Some(node)
+        }
         _ => None,
     });
     requested_node

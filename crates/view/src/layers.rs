@@ -24,6 +24,9 @@ pub enum Layer {
     /// The counts beside the ring or the logs with the colors that they give their voters, and the cards
     /// that describe the state of the cluster after a fault.
     Counts,
+    /// The seats and the words of those counts, and those cards. The band of a completed quorum stays, and
+    /// gets a caption instead.
+    Seats,
     /// The table of the values that each node has received in a Byzantine run.
     ReceivedValues,
     /// The top bar's warning, the status line of a violated property, and the mark on a log entry

@@ -186,6 +186,8 @@ pub struct ClientDetail {
     pub default_node: NodeId,
     /// The node that gets the client's next request, unless there is a leader or the user chooses one.
     pub next_contact: NodeId,
+    /// The node to which the client has last sent a request.
+    pub last_contact: Option<NodeId>,
     /// The pending command, the node last contacted, and the number of attempts.
     pub pending: Option<(Command, NodeId, u32)>,
     /// The number of requests not yet sent.
@@ -255,6 +257,8 @@ pub struct ClusterView {
     pub coordinator: Option<NodeId>,
     /// The current position in the protocol's phase chart.
     pub progress: PhaseChartState,
+    /// Whether a client has sent a request, or a node has begun to count votes.
+    pub has_started: bool,
     /// Whether the node that collects votes is a leader.
     pub has_leader: bool,
     /// When manual mode began, if it is on. The time that a timer has left is measured from then.
@@ -277,6 +281,25 @@ pub struct ClusterView {
 impl ClusterView {
     pub fn shows(&self, layer: Layer) -> bool {
         !self.hidden_layers.contains(layer)
+    }
+
+    /// Returns whether the counts beside a ring or the logs are shown in full, or will be after the answer.
+    pub fn needs_room_for_counts(&self) -> bool {
+        let is_due = |layer| self.shows(layer) || self.hidden_layers.holds_back(layer);
+        is_due(Layer::Counts) && is_due(Layer::Seats)
+    }
+
+    /// Returns the node beside which a client stands: the one that it contacts first, unless a partition has
+    /// separated them.
+    pub fn home_of(&self, client: &ClientDetail) -> NodeId {
+        let side = self.sides.iter().find(|it| it.clients.contains(&client.id));
+        let Some(side) = side else {
+            return client.default_node;
+        };
+        let candidates = [client.default_node].into_iter().chain(client.position);
+        let mut candidates = candidates.chain(side.nodes.iter());
+        let home = candidates.find(|node| side.nodes.contains(*node));
+        home.unwrap_or(client.default_node)
     }
 
     /// Returns `true` if the protocol keeps a replicated log.

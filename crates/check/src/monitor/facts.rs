@@ -99,11 +99,11 @@ impl Monitor {
     }
 
     /// Returns the highest slot whose value is chosen although no honest node has learned that.
-    pub fn unlearned_choice(&self) -> Option<(Slot, LogCommand)> {
+    pub fn unlearned_choice(&self) -> Option<(Slot, Choice)> {
         let is_learned =
             |slot| self.decided.get(slot).is_some() || self.archive.get(slot).is_some();
         let mut chosen = self.facts.chosen.newest_first();
         let (slot, choices) = chosen.find(|(slot, _)| !is_learned(*slot))?;
-        Some((slot, choices[0].value))
+        Some((slot, choices[0]))
     }
 }

@@ -24,7 +24,7 @@ pub(super) const MAX_NODES_WITH_NEAR_COUNTS: u8 = 16;
 const BAND_CLEARANCE: f64 = 17.0;
 /// The distance between the places that a count tries, and their number along each axis.
 const SEARCH_STEP: f64 = 12.0;
-const SEARCH_STEPS: (u8, i8) = (16, 9);
+const SEARCH_STEPS: (u8, i8) = (16, 13);
 
 /// A count beside the nodes.
 #[derive(Clone, PartialEq, Debug)]
@@ -58,7 +58,8 @@ impl StageLayout {
     pub(super) fn place_cards(&mut self, cluster: &ClusterView) {
         self.cards.clear();
         self.counts.clear();
-        let all = cluster.counts_beside_nodes();
+        let mut all = cluster.counts_beside_nodes();
+        all.retain(|_| cluster.shows(Layer::Seats));
         for area in self.card_areas.clone() {
             let is_here = |(_, count): &&(usize, &Count)| {
                 area.collectors.contains(count.attempt.tally.collector)
@@ -115,7 +116,10 @@ impl StageLayout {
                 .nodes
                 .difference(area.collectors)
                 .is_empty();
-            has_counts && is_here && has_condition_card(cluster, *side)
+            has_counts
+                && cluster.shows(Layer::Seats)
+                && is_here
+                && has_condition_card(cluster, *side)
         });
         let cards: Vec<Card> = sides.map(Card::Condition).collect();
         let mut places = area.cards(counts + cards.len());
@@ -182,12 +186,13 @@ impl StageLayout {
         let Disc { center, r } = self.node(collector)?;
         let region = self.common_region(collector.into(), collector.into());
         let region = Rect::from_center(region.center(), region.w - 3.0 * GAP, region.h - GAP);
-        let boxes: Vec<Rect> = (self.clients.values().copied())
+        let boxes: Vec<Rect> = (self.clients.values().map(|card| card.inflate(GAP)))
             .chain(self.cards.iter().map(|(_, bounds)| *bounds))
             .chain(self.datacenters.iter().map(|(_, bounds)| *bounds))
             .chain(self.grids.iter().map(|grid| grid.bounds_with_headers()))
             .chain(self.summaries.iter().map(|(_, bounds)| *bounds))
             .chain(self.notes.iter().flatten().copied())
+            .chain(self.home_line_bounds())
             .chain(taken.iter().copied())
             .collect();
         let ring: Vec<Point> = nodes
@@ -206,7 +211,10 @@ impl StageLayout {
         let mut steps: Vec<(u8, i8)> = (0..columns)
             .flat_map(|column| (-rows..=rows).map(move |row| (column, row)))
             .collect();
-        steps.sort_by_key(|(column, row)| 2 * column + 3 * row.unsigned_abs());
+        // Below the collector, the line to the seats does not have to pass the words.
+        steps.sort_by_key(|(column, row)| {
+            2 * column + row.unsigned_abs() * if *row < 0 { 6 } else { 3 }
+        });
         let places = steps.into_iter().flat_map(|(column, row)| {
             let gap = r + BAND_CLEARANCE + 1.0 + f64::from(column) * SEARCH_STEP;
             let y = f64::from(row) * SEARCH_STEP;

@@ -245,6 +245,8 @@ impl StageLayout {
             .chain(charts.map(|chart| chart.collector))
             .chain(self.flow.iter().filter_map(|flow| flow.steps))
             .chain(self.card_areas.iter().map(|area| area.bounds))
+            .chain(self.card_areas.iter().filter_map(|area| area.overflow))
+            .chain(self.client_line_bounds())
             .collect();
         let is_free = |place: &Rect| {
             region.contains_rect(*place)

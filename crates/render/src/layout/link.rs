@@ -63,7 +63,7 @@ impl StageLayout {
     }
 
     /// Returns the path of a message. It keeps to the left of its link, so that the two directions
-    /// never overlap.
+    /// never overlap, unless the link has a line of its own.
     pub(crate) fn message_path(&self, from: Endpoint, to: Endpoint) -> Option<QuadBezier> {
         if from == to {
             let center = self.position(from)?;
@@ -75,9 +75,11 @@ impl StageLayout {
             return Some(arc);
         }
         let mut path = self.route(from, to)?;
-        let chord = path.end - path.start;
-        let bend = (chord.length() * BEND_RATIO).clamp(MIN_BEND, MAX_BEND);
-        path.control = path.control + chord.normalize().perp() * (2.0 * bend);
+        if !self.has_line(from, to) {
+            let chord = path.end - path.start;
+            let bend = (chord.length() * BEND_RATIO).clamp(MIN_BEND, MAX_BEND);
+            path.control = path.control + chord.normalize().perp() * (2.0 * bend);
+        }
         Some(trimmed(path, [from, to], |end| self.marker_distance(end)))
     }
 

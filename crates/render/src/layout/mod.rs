@@ -8,6 +8,7 @@
 //! and so is a vote's arrow or a client's link that has no free path.
 
 pub mod cards;
+mod client_columns;
 pub(crate) mod clients;
 pub mod count;
 pub mod flow;
@@ -30,6 +31,7 @@ use crate::geometry::outline::Outline;
 use crate::geometry::{Point, Rect};
 use crate::viewport::Viewport;
 use cards::{Card, CountPlace};
+pub(crate) use client_columns::ClientLine;
 use flow::FlowLayout;
 use grid::Grid;
 use logs::LogGrid;
@@ -84,6 +86,12 @@ pub struct Disc {
     pub r: f64,
 }
 
+impl Disc {
+    pub(crate) fn bounds(self) -> Rect {
+        Rect::from_center(self.center, 2.0 * self.r, 2.0 * self.r)
+    }
+}
+
 /// The positions of everything on the stage.
 #[derive(Clone, PartialEq, Debug)]
 pub struct StageLayout {
@@ -95,6 +103,11 @@ pub struct StageLayout {
     pub notes: Vec<Option<Rect>>,
     /// The box of each client that is drawn.
     pub clients: BTreeMap<ClientId, Rect>,
+    /// The node beside which each client stands.
+    homes: BTreeMap<ClientId, NodeId>,
+    pub(crate) client_lines: Vec<ClientLine>,
+    /// The links that are drawn because they are slow, lossy or cut, in ascending order.
+    faulty_links: Vec<(Endpoint, Endpoint)>,
     /// The client whose card has the button that lets its request time out.
     pub held_client: Option<ClientId>,
     /// The bounds of each side. Empty unless the nodes are in rings.
@@ -128,6 +141,8 @@ pub struct StageLayout {
     has_election_timers: bool,
     /// Whether messages are pills and chips, unless there is a flowchart.
     has_tokens: bool,
+    /// Every node counts the votes of all others.
+    is_count_shared: bool,
     /// The voters hold a proposed value back until they learn its outcome.
     pub(crate) has_tentative_values: bool,
     hidden_layers: Layers,
@@ -152,15 +167,19 @@ impl StageLayout {
             has_replica_buttons: cluster.can_choose_replicas && viewport.has_buttons(),
             ..viewport
         };
-        let has_cards = cluster.shows(Layer::Counts)
-            || cluster.hidden_layers.holds_back(Layer::Counts)
-            || cluster.load.is_some()
-            || cluster.shards.is_some();
+        let has_cards =
+            cluster.needs_room_for_counts() || cluster.load.is_some() || cluster.shards.is_some();
+        let homes = cluster
+            .clients
+            .iter()
+            .map(|it| (it.id, cluster.home_of(it)));
         let blank = StageLayout {
+            homes: homes.collect(),
             datacenter_nodes: cluster.datacenters.clone(),
             grid_width: cluster.grid_width.map(usize::from),
             has_election_timers: cluster.shows_election_timers,
             has_tokens: has_tokens(cluster),
+            is_count_shared: cluster.vocabulary.names_collector,
             has_tentative_values: !cluster.has_read_quorums,
             hidden_layers: cluster.hidden_layers,
             card_height: if has_cards { CARD_HEIGHT } else { 0.0 },
@@ -203,6 +222,9 @@ impl StageLayout {
             nodes: vec![Disc::default(); nodes],
             notes: vec![None; nodes],
             clients: clients.iter().map(|id| (*id, Rect::default())).collect(),
+            homes: clients.iter().map(|id| (*id, NodeId(0))).collect(),
+            client_lines: Vec::new(),
+            faulty_links: Vec::new(),
             held_client: None,
             regions: Vec::new(),
             shaded: Vec::new(),
@@ -222,6 +244,7 @@ impl StageLayout {
             grid_width: None,
             has_election_timers: false,
             has_tokens: false,
+            is_count_shared: false,
             has_tentative_values: false,
             hidden_layers: Layers::default(),
             card_height: CARD_HEIGHT,
@@ -255,7 +278,22 @@ impl StageLayout {
         }
         let liars = cluster.nodes.iter().filter(|node| node.is_byzantine());
         self.liars = liars.map(|node| node.id).collect();
+        self.client_lines = self.find_client_lines(cluster);
+        let faults = cluster.faults.iter().map(|fault| (fault.from, fault.to));
+        self.faulty_links = faults
+            .filter(|(a, b)| !self.are_separated(*a, *b))
+            .collect();
+        self.faulty_links.sort_unstable();
         self.place_cards(cluster);
+    }
+
+    /// Returns whether a link has a line even without a message. Its messages then travel on that line.
+    pub(crate) fn has_line(&self, a: Endpoint, b: Endpoint) -> bool {
+        let has_line = |ends| {
+            self.client_lines.iter().any(|line| line.ends() == ends)
+                || self.faulty_links.binary_search(&ends).is_ok()
+        };
+        self.log_grid.is_none() && (has_line((a, b)) || has_line((b, a)))
     }
 
     /// Returns whether messages are pills and chips, rather than small markers.
@@ -264,6 +302,11 @@ impl StageLayout {
             Some(flow) => flow.diamond.has_labels && self.nodes.len() <= MAX_DIAMONDS_WITH_TOKENS,
             None => self.has_tokens,
         }
+    }
+
+    /// Returns whether the votes of every node to every other are drawn. A flowchart has only those of one count.
+    pub(crate) fn has_crossing_votes(&self) -> bool {
+        self.is_count_shared && self.flow.is_none()
     }
 
     pub fn node(&self, node: NodeId) -> Option<Disc> {
@@ -350,7 +393,7 @@ impl StageLayout {
         nodes
     }
 
-    /// Returns the links that are drawn even when healthy: those of the leader in the log layout,
+    /// Returns the healthy links that can be drawn: those of the leader in the log layout,
     /// and otherwise those within small sides and of the `selected` node.
     pub(crate) fn links(&self, selected: Option<NodeId>) -> Vec<(NodeId, NodeId)> {
         let all = NodeSet::all(self.nodes.len() as u8);

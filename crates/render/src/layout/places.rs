@@ -1,5 +1,7 @@
 //! The places that are reserved for a node's outer note, and for counts and cards.
 
+use std::cmp::Reverse;
+
 use quorate_core::ids::NodeSet;
 
 use super::{Disc, GAP};
@@ -52,13 +54,47 @@ pub(super) fn note_place(disc: Disc, discs: &[Disc], bounds: Rect) -> Option<Rec
 pub struct CardArea {
     pub collectors: NodeSet,
     pub bounds: Rect,
+    /// A second part, if clients stand in the same column.
+    pub overflow: Option<Rect>,
 }
 
 impl CardArea {
-    /// Returns the bounds of `count` cards, or of as many as fit. They are above one another if the
-    /// area is high enough, and otherwise side by side.
+    /// Returns the bounds of `count` cards, or of as many as fit.
     pub(crate) fn cards(self, count: usize) -> Vec<Rect> {
-        let bounds = self.bounds;
+        let mut cards = CardArea::cards_in(self.bounds, count);
+        let rest = count - cards.len();
+        cards.extend(
+            self.overflow
+                .iter()
+                .flat_map(|it| CardArea::cards_in(*it, rest)),
+        );
+        cards
+    }
+
+    /// Returns the two highest parts of the `columns` that the `clients` leave free.
+    pub(super) fn beside(self, columns: &[Rect], clients: impl Iterator<Item = Rect>) -> CardArea {
+        let mut clients: Vec<Rect> = clients.collect();
+        clients.sort_by(|a, b| a.y.total_cmp(&b.y));
+        let mut parts = Vec::new();
+        for mut rest in columns.iter().rev().copied() {
+            let column = rest;
+            for client in clients.iter().filter(|client| client.overlaps(column)) {
+                parts.push(rest.split_top(client.y - GAP - rest.y).0);
+                rest = rest.split_top(client.bottom() + GAP - rest.y).1;
+            }
+            parts.push(rest);
+        }
+        // Of two equal parts the lower comes first, as it does for a count beside its collector.
+        parts.sort_by_key(|part| Reverse((part.h.round() as i32, part.y as i32)));
+        CardArea {
+            bounds: parts.first().copied().unwrap_or(self.bounds),
+            overflow: parts.get(1).copied().filter(|part| part.h >= CARD_HEIGHT),
+            ..self
+        }
+    }
+
+    /// The cards are above one another if `bounds` is high enough, and otherwise side by side.
+    fn cards_in(bounds: Rect, count: usize) -> Vec<Rect> {
         // A card may use the gaps above and below the area.
         if bounds.h + 2.0 * GAP <= CARD_HEIGHT {
             return Vec::new();
@@ -79,4 +115,24 @@ impl CardArea {
         let card = |column| row.cell_in_row(column, columns, width, GAP);
         (0..columns).map(card).collect()
     }
+}
+
+/// Returns boxes of height `h` in `column`, each centered as near to its `wanted` y as the others allow.
+pub(super) fn stack_near(wanted: &[f64], h: f64, gap: f64, column: Rect) -> Vec<Rect> {
+    let mut downward: Vec<usize> = (0..wanted.len()).collect();
+    downward.sort_by(|a, b| wanted[*a].total_cmp(&wanted[*b]));
+    let mut places = vec![column; wanted.len()];
+    let mut top = column.y;
+    for (above, index) in downward.iter().enumerate() {
+        let lowest = column.bottom() + gap - (wanted.len() - above) as f64 * (h + gap);
+        // Boxes that want the same place are centered on it together.
+        let equals = downward[above..]
+            .iter()
+            .filter(|it| wanted[**it] == wanted[*index]);
+        let height = equals.count() as f64 * (h + gap) - gap;
+        let y = (wanted[*index] - height / 2.0).min(lowest).max(top);
+        places[*index] = Rect { y, h, ..column };
+        top = y + h + gap;
+    }
+    places
 }

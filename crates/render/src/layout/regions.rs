@@ -9,6 +9,7 @@ use quorate_core::ids::{ClientId, Endpoint, NodeSet};
 use quorate_view::Side;
 
 use super::cards::MAX_NODES_WITH_NEAR_COUNTS;
+use super::client_columns::faces_column;
 use super::clients::{CHIP_HEIGHT, bottom_of, place_clients};
 use super::places::{CARD_HEIGHT, MIN_CARD_WIDTH, NOTE_OVERHANG, note_place};
 use super::ring::{Ring, Start};
@@ -29,6 +30,10 @@ const MIN_TWO_COLUMN_WIDTH: f64 = 800.0;
 /// The same for a region that is too low to have a tally below a client.
 const MIN_LOW_TWO_COLUMN_WIDTH: f64 = 660.0;
 const MAX_TWO_COLUMN_NODES: u8 = 31;
+/// A ring of this width or more leaves a column to its clients, even if it could be larger below them.
+const MIN_WIDTH_BESIDE_CLIENTS: f64 = 300.0;
+/// On a narrower stage, a ring begins at the top. This depends on nothing else that a card or a panel could change.
+const MIN_SIDEWAYS_STAGE_WIDTH: f64 = 500.0;
 const TRAY_HEIGHT: f64 = 62.0;
 /// The width of a client in the tray, relative to that of a node.
 const TRAY_CLIENT_CELLS: f64 = 2.0;
@@ -42,7 +47,8 @@ struct Parts {
     clients: Vec<Rect>,
     ring: Rect,
     cards: Rect,
-    start: Start,
+    /// The columns beside the ring, if there are any. The first has the clients.
+    columns: Vec<Rect>,
 }
 
 impl StageLayout {
@@ -77,22 +83,27 @@ impl StageLayout {
 
     pub(super) fn place_regions(&mut self) {
         let mut rings = Vec::new();
+        let mut client_columns = Vec::new();
         for (index, bounds) in self.divide_into_regions() {
-            let side = &self.sides[index].clone();
+            let side = self.sides[index].clone();
             let (w, h) = (
                 bounds.w - 2.0 * CRACK_CLEARANCE,
                 bounds.h - 2.0 * VERTICAL_MARGIN,
             );
-            let parts = self.divide(Rect::from_center(bounds.center(), w, h), side);
+            let area = Rect::from_center(bounds.center(), w, h);
+            let parts = self.divide(area, &side);
             self.set_clients(&side.clients, parts.clients);
             self.card_areas.push(CardArea {
                 collectors: side.nodes,
                 bounds: parts.cards,
+                overflow: None,
             });
+            let start = self.ring_start(area, &side);
             match self.grid_width {
                 Some(columns) => self.place_in_grid(parts.ring, side.nodes, columns),
-                None => rings.extend(self.fit_rings(parts.ring, parts.start, side.nodes)),
+                None => rings.extend(self.fit_rings(parts.ring, start, side.nodes)),
             }
+            client_columns.push((side, parts.columns));
         }
         // Larger nodes on the smaller side would make it look like the more important one.
         let radii = rings.iter().map(|(_, ring)| ring.r);
@@ -109,6 +120,39 @@ impl StageLayout {
             self.summaries
                 .extend(ring.summary().map(|place| (nodes, place)));
         }
+        for (area_index, (side, columns)) in client_columns.iter().enumerate() {
+            match columns[..] {
+                _ if !self.has_level_clients(side) => {}
+                [] => self.order_client_row(side),
+                _ => self.level_clients(side, columns, area_index),
+            }
+        }
+    }
+
+    /// Returns where a side's first node stands, which is next to the column of its clients and counts.
+    fn ring_start(&self, area: Rect, side: &Side) -> Start {
+        // The count of a large ring stays in its column.
+        let is_large = self.sides.len() == 1 && side.nodes.len() > MAX_NODES_WITH_NEAR_COUNTS;
+        if self.viewport.width < MIN_SIDEWAYS_STAGE_WIDTH {
+            Start::Top
+        } else if is_large || self.is_last_region(area) {
+            Start::Right
+        } else {
+            Start::Left
+        }
+    }
+
+    fn is_last_region(&self, area: Rect) -> bool {
+        self.sides.len() > 1 && area.right() > self.viewport.width - MIN_CARD_WIDTH
+    }
+
+    /// Returns whether a client would have to reach its node across the ring in `area`, if it stood in `column`.
+    fn has_client_across(&self, side: &Side, area: Rect, column: Rect) -> bool {
+        let ring = Ring::fit(area, Start::Left, side.nodes.len().into());
+        let discs: Vec<Disc> = ring.places().into_iter().map(|(disc, _)| disc).collect();
+        let is_home = |node| side.clients.iter().any(|it| self.homes[it] == node);
+        let mut nodes = side.nodes.iter().zip(&discs);
+        nodes.any(|(node, disc)| is_home(node) && !faces_column(*disc, &discs, column))
     }
 
     /// Returns the ring of a side's nodes, or one ring for each data center that they belong to.
@@ -177,24 +221,26 @@ impl StageLayout {
         } else {
             MIN_TWO_COLUMN_WIDTH
         };
-        if self.card_height > 0.0
-            && area.w >= two_column_width
-            && side.nodes.len() <= MAX_TWO_COLUMN_NODES
-        {
-            let (left, rest) = area.split_left(COLUMN_WIDTH);
-            let (ring, cards) = rest.split_left(rest.w - COLUMN_WIDTH - 2.0 * GAP);
+        let (left, beside_left) = area.split_left(COLUMN_WIDTH);
+        let has_level_clients = self.has_level_clients(side) && self.sides.len() == 1;
+        let has_two_columns = if self.card_height > 0.0 {
+            area.w >= two_column_width && side.nodes.len() <= MAX_TWO_COLUMN_NODES
+        } else {
+            has_level_clients
+                && beside_left.w - COLUMN_WIDTH >= MIN_WIDTH_BESIDE_CLIENTS
+                && self.has_client_across(side, beside_left, left)
+        };
+        if has_two_columns {
+            let (ring, cards) = beside_left.split_left(beside_left.w - COLUMN_WIDTH - 2.0 * GAP);
             return Parts {
                 clients: place(left),
                 ring: Rect::from_center(ring.center(), ring.w - 2.0 * GAP, ring.h),
                 cards,
-                // The count of a large ring stays in its column.
-                start: if side.nodes.len() > MAX_NODES_WITH_NEAR_COUNTS {
-                    Start::Right
-                } else {
-                    Start::Left
-                },
+                columns: vec![left, cards],
             };
         }
+        // Without clients and cards, a column would only push the ring aside.
+        let has_column_contents = self.card_height > 0.0 || !self.clients.is_empty();
         // The estimate ignores the number of clients, so that all regions have the same form.
         let ring_size = |w: f64, h: f64| w.min(1.5 * h);
         let stacked_height =
@@ -204,8 +250,11 @@ impl StageLayout {
             && self.card_height > 0.0
             && self.sides.len() > 1
             && self.nodes.len() <= MAX_MESH_NODES.into();
+        let is_larger_beside_column =
+            ring_size(area.w - COLUMN_WIDTH - GAP, area.h) > ring_size(area.w, stacked_height);
         if has_wide_column
-            || ring_size(area.w - COLUMN_WIDTH - GAP, area.h) > ring_size(area.w, stacked_height)
+            || has_level_clients && beside_left.w >= MIN_WIDTH_BESIDE_CLIENTS
+            || has_column_contents && is_larger_beside_column
         {
             let width = if has_wide_column {
                 WIDE_COLUMN_WIDTH
@@ -213,18 +262,12 @@ impl StageLayout {
                 COLUMN_WIDTH
             };
             // The column is at the edge of the stage, so that the rings of two sides face each other.
-            let is_last =
-                self.sides.len() > 1 && area.right() > self.viewport.width - MIN_CARD_WIDTH;
-            let (column, ring, start) = if is_last {
+            let (column, ring) = if self.is_last_region(area) {
                 let (rest, column) = area.split_left(area.w - width);
-                (
-                    column,
-                    rest.split_left(rest.w - GAP).0.split_left(GAP).1,
-                    Start::Right,
-                )
+                (column, rest.split_left(rest.w - GAP).0.split_left(GAP).1)
             } else {
                 let (column, rest) = area.split_left(width);
-                (column, rest.split_left(GAP).1, Start::Left)
+                (column, rest.split_left(GAP).1)
             };
             let clients = place(column.split_top(area.h - 2.0 * self.card_height).0);
             let (_, cards) = column.split_top(bottom_of(&clients, area) - area.y);
@@ -232,7 +275,7 @@ impl StageLayout {
                 clients,
                 ring,
                 cards,
-                start,
+                columns: vec![column],
             };
         }
         let clients = place(Rect { h: 0.0, ..area });
@@ -242,7 +285,7 @@ impl StageLayout {
             clients,
             ring: ring.split_top(ring.h - GAP).0,
             cards,
-            start: Start::Top,
+            columns: Vec::new(),
         }
     }
 

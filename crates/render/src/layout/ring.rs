@@ -1,12 +1,12 @@
 //! Places nodes on a ring that fills an area, and reserves the places of their outer notes.
 //!
-//! Large rings have several staggered rows. A single row of 101 nodes would reduce each to a dot.
+//! A small ring is a regular polygon, which may be stretched a little. Large rings have several staggered rows. A single row of 101 nodes would reduce each to a dot.
 
 use std::f64::consts::TAU;
 use std::iter::successors;
 
 use super::places::{MIN_NOTE_WIDTH, NOTE_OVERHANG, note_place};
-use super::{Disc, MIN_VALUE_RADIUS};
+use super::{Disc, MAX_MESH_NODES, MIN_VALUE_RADIUS};
 use crate::geometry::{Point, Rect, point};
 
 const MAX_RADIUS: f64 = 56.0;
@@ -23,6 +23,12 @@ const MAX_LABELED_NODES: usize = 16;
 /// The minimum distance between centers, in radii, without and with labels.
 const SPACING: f64 = 2.3;
 const LABELED_SPACING: f64 = 3.25;
+/// The least and the greatest width of a small ring, relative to its height.
+const MIN_ASPECT: f64 = 0.87;
+const MAX_ASPECT: f64 = 1.3;
+/// A ring that begins at the top is as wide as high in an area of this width, and higher in a narrower one.
+const ROUND_WIDTH: f64 = 270.0;
+const MIN_UPRIGHT_ASPECT: f64 = 0.6;
 /// The space beside a node for its badge and the selection ring.
 const CLEARANCE: f64 = 5.0;
 /// The same for a node with labels, which may also have a band around it.
@@ -150,13 +156,13 @@ impl Ring {
         let half = point(w.min(longest), h.min(longest)) * 0.5;
         let offsets = match self.nodes {
             1 => vec![Point::default()],
-            2 if self.start == Start::Top && w <= h => {
+            2 if self.start == Start::Top && self.area.w < ROUND_WIDTH => {
                 vec![point(0.0, -half.y), point(0.0, half.y)]
             }
             2 if self.start == Start::Top => {
                 vec![point(-0.8 * half.x, 0.0), point(0.8 * half.x, 0.0)]
             }
-            2 if w < h => vec![point(0.0, -0.5 * half.y), point(0.0, half.y)],
+            3.. if self.has_labels && self.nodes <= MAX_MESH_NODES.into() => self.polygon(w, h),
             _ if self.start == Start::Top => self.ellipse(half),
             _ => self.turned(self.ellipse(point(half.y, half.x))),
         };
@@ -165,6 +171,33 @@ impl Ring {
             r: self.r,
         };
         offsets.into_iter().map(disc).collect()
+    }
+
+    /// Returns the corners of the largest polygon with equal sides that fits into a box, as offsets from its center.
+    fn polygon(&self, w: f64, h: f64) -> Vec<Point> {
+        let corners = |a: f64, b: f64| {
+            let angles = equal_arc_angles(a, b, self.nodes).into_iter();
+            Vec::from_iter(angles.map(|it| point(a * libm::cos(it), b * libm::sin(it))))
+        };
+        let corners = match self.start {
+            // On a phone, the height changes with the cards below the stage, and must only scale the ring.
+            Start::Top => corners(
+                (self.area.w / ROUND_WIDTH).clamp(MIN_UPRIGHT_ASPECT, MAX_ASPECT),
+                1.0,
+            ),
+            Start::Left | Start::Right => {
+                self.turned(corners(1.0, (w / h).clamp(MIN_ASPECT, MAX_ASPECT)))
+            }
+        };
+        let boxes = corners.iter().map(|it| Rect::from_center(*it, 0.0, 0.0));
+        let unit = boxes.reduce(Rect::union).unwrap_or_default();
+        let unit_width = unit.w.min(MAX_ASPECT * unit.h);
+        let scale = (w / unit_width).min(h / unit.h);
+        let place = |corner: &Point| {
+            let offset = (*corner - unit.center()) * scale;
+            point(offset.x * unit_width / unit.w, offset.y)
+        };
+        corners.iter().map(place).collect()
     }
 
     /// Turns offsets that begin at the top by a quarter, so that they begin at the ring's start.

@@ -1,10 +1,11 @@
 //! Draws a band around the nodes of each completed quorum on a ring.
 //!
-//! Of two bands, the later one is dashed, so that they differ without their colors.
+//! Of two bands, the later one is dashed, so that they differ without their colors. A band that has no count
+//! beside it gets a caption.
 
 use quorate_core::ids::NodeSet;
-use quorate_view::ClusterView;
-use quorate_view::count::Count;
+use quorate_view::count::{Caption, Count, quorum_caption};
+use quorate_view::{ClusterView, Layer};
 
 use super::{GroupKind, GroupOwner, ShapeGroup};
 use crate::geometry::belt::{self, Circles};
@@ -27,42 +28,72 @@ const TINT_OPACITY: f64 = 0.12;
 #[derive(Clone)]
 pub(super) struct Band {
     pub corners: Vec<Point>,
+    pub members: NodeSet,
     pub color: ColorToken,
     /// Whether the band is the later of two.
     pub is_later: bool,
+    pub caption: Option<Caption>,
 }
 
-/// Returns the bands of `counts`. A quorum has none if no simple outline holds just its nodes.
+/// Returns the bands of `counts`, and that of a value which is chosen before any node has counted its quorum. A
+/// quorum has none if no simple outline holds just its nodes.
 pub(super) fn bands(counts: &[&Count], cluster: &ClusterView, layout: &StageLayout) -> Vec<Band> {
     if layout.arrangement != Arrangement::Ring || layout.nodes.len() > MAX_ENCLOSED_NODES {
         return Vec::new();
     }
     let pair = cluster.spotlight.pair.as_ref();
     let band = |count: &&Count| {
-        let (members, hue) = match pair.zip(count.pair_index) {
-            Some((pair, index)) if pair.counts[index].is_won() => {
-                (pair.members()[index], count.pair_hue(pair))
-            }
+        let (attempt, members, hue) = match pair.zip(count.pair_index) {
+            Some((pair, index)) if pair.counts[index].is_won() => (
+                &pair.counts[index],
+                pair.members()[index],
+                count.pair_hue(pair),
+            ),
             Some(_) => return None,
             None => {
                 // A partition has come between the voters since, and the band would bridge it.
                 let side = cluster.sides[count.attempt.side].nodes;
                 let quorum = count.quorum().filter(|it| it.difference(side).is_empty())?;
-                (quorum, count.hue)
+                (&count.attempt, quorum, count.hue)
             }
         };
-        Band::around(members, hue.into(), count.pair_index == Some(1), layout)
+        Some(Band {
+            caption: (!cluster.shows(Layer::Seats)).then(|| quorum_caption(&attempt.tally)),
+            ..Band::around(members, hue.into(), count.pair_index == Some(1), layout)?
+        })
     };
-    let bands: Vec<Band> = counts.iter().filter_map(band).collect();
+    let mut bands: Vec<Band> = counts.iter().filter_map(band).collect();
+    if bands.len() < 2
+        && let Some(choice) = choice_band(cluster, layout)
+    {
+        // The choice takes the place of the promises that have led to it, which mostly come from the same nodes.
+        bands.retain(|band| band.members != choice.members);
+        let later = bands.pop().and_then(|band| band.into_later(layout));
+        bands = [choice].into_iter().chain(later).collect();
+    }
     match &bands[..] {
         // Where outlines cross, a node would seem to be in both.
-        [a, b] if pair.is_none_or(|pair| pair.shared().is_empty()) && a.crosses(b) => Vec::new(),
+        [a, b] if a.members.intersection(b.members).is_empty() && a.crosses(b) => Vec::new(),
         [only] => vec![Band {
             is_later: false,
             ..only.clone()
         }],
         _ => bands,
     }
+}
+
+fn choice_band(cluster: &ClusterView, layout: &StageLayout) -> Option<Band> {
+    let choice = cluster.spotlight.unlearned_choice?;
+    let mut sides = cluster.sides.iter();
+    let is_drawn = cluster.shows(Layer::Counts)
+        && cluster.load.is_none()
+        && sides.any(|side| choice.acceptors.difference(side.nodes).is_empty());
+    let band =
+        is_drawn.then(|| Band::around(choice.acceptors, ColorToken::Success, false, layout))?;
+    Some(Band {
+        caption: Some(choice.caption()),
+        ..band?
+    })
 }
 
 /// Draws all tints beneath all outlines.
@@ -90,8 +121,17 @@ impl Band {
         let corners = belt::around(circles(&inside, PADDINGS), circles(&outside, CLEARANCES))?;
         Some(Band {
             corners,
+            members,
             color,
             is_later,
+            caption: None,
+        })
+    }
+
+    fn into_later(self, layout: &StageLayout) -> Option<Band> {
+        Some(Band {
+            caption: self.caption,
+            ..Band::around(self.members, self.color, true, layout)?
         })
     }
 

@@ -25,6 +25,7 @@ impl Foreground {
             GroupKind::Seats
             | GroupKind::Tally
             | GroupKind::Quorum
+            | GroupKind::BandCaptions
             | GroupKind::Log
             | GroupKind::Steps
             | GroupKind::Remarks => &group.shapes[..],

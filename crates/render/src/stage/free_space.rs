@@ -51,10 +51,11 @@ impl FreeSpace {
             .keys()
             .filter(|_| layout.viewport.has_floating_buttons);
         let buttons = floating.filter_map(|client| layout.floating_buttons(*client));
+        let lines = layout.client_line_bounds();
         FreeSpace {
             stage: layout.viewport.bounds().inflate(-CLEARANCE),
             min_height: layout.viewport.button_height(),
-            taken: marks.chain(buttons).collect(),
+            taken: marks.chain(buttons).chain(lines).collect(),
         }
     }
 

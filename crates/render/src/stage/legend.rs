@@ -2,7 +2,7 @@
 //! card or a paused node, needs none.
 
 use quorate_core::i18n::TextKey;
-use quorate_core::ids::NodeId;
+use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::key;
 use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::view_model::{Counting, MessageKind};
@@ -238,8 +238,10 @@ fn band() -> LegendEntry {
     let circles = |centers| Circles { centers, r: 14.0 };
     let band = Band {
         corners: belt::around(circles(&ends), circles(&[])).unwrap_or_default(),
+        members: NodeSet::EMPTY,
         color: ColorToken::Success,
         is_later: false,
+        caption: None,
     };
     entry(key!("legend.band"), band.shapes())
 }

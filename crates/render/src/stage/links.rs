@@ -1,5 +1,6 @@
-//! Draws network links: all healthy links as one faint path, and each faulty link on top of it. A
-//! crack stands for the cut links between two sides of a partition.
+//! Draws network links: the lines of the clients, and each faulty link. A crack stands for the cut links
+//! between two sides of a partition. Idle links would compete with the messages and the votes, so they are
+//! drawn only before anything has happened, for the selected node, and while the user chooses one to cut.
 //!
 //! A *twin* is one of the honest copies that together simulate a Byzantine node; each talks to
 //! different endpoints.
@@ -10,22 +11,27 @@ use quorate_core::{key, msg};
 use quorate_sim::action::LinkOverride;
 use quorate_view::{ClusterView, LinkFault, NodeDetail};
 
+use super::marks::styled_text;
 use super::{GroupKind, GroupOwner, ShapeGroup, grid, partitions};
 use crate::geometry::outline::Outline;
 use crate::geometry::{Point, QuadBezier, Rect, point};
 use crate::layout::{Arrangement, StageLayout};
 use crate::legend::{self, LegendEntry};
 use crate::picture::{Anchor, ColorToken, Paint, TextStyle};
-use crate::text_metrics::MIN_FONT_SIZE;
+use crate::text_metrics::text_width;
 
 const REQUEST_PAINT: Paint = Paint::line(ColorToken::Client, 2.0)
     .dashed(&[0.5, 6.0])
     .round_caps();
+const CONTACT_PAINT: Paint = Paint::line(ColorToken::Client, 1.6).with_opacity(0.45);
 const DEGRADED_PAINT: Paint = Paint::line(ColorToken::Pending, 2.2).dashed(&[8.0, 4.0, 2.0, 4.0]);
 const CUT_PAINT: Paint = Paint::line(ColorToken::Danger, 2.0)
     .with_opacity(0.8)
     .dashed(&[4.0, 5.0]);
 const BREAK_PAINT: Paint = Paint::line(ColorToken::Danger, 2.4).round_caps();
+const LABEL_FONT_SIZE: f64 = 14.0;
+/// The distance between a slow link and its label, which a pill on the link leaves free.
+const LABEL_DISTANCE: f64 = 27.0;
 
 /// A link, with the smaller endpoint first.
 type LinkEnds = (Endpoint, Endpoint);
@@ -37,8 +43,6 @@ type LinkEnds = (Endpoint, Endpoint);
 pub struct NetworkView {
     /// The faulty links within a side, sorted and without duplicates.
     faulty_links: Vec<(LinkEnds, LinkCondition)>,
-    /// The links between clients and the nodes that they are waiting for.
-    pending_requests: Vec<LinkEnds>,
     /// The intact links of the clients that have a cut one, which must not seem to be their only one.
     spare_links: Vec<LinkEnds>,
     /// The links of Byzantine nodes, grouped by the index of the twin that uses them.
@@ -49,9 +53,8 @@ pub struct NetworkView {
     non_members: NodeSet,
     /// A node whose links are drawn even in a large cluster.
     selected: Option<NodeId>,
-    /// Whether the stage shows a count, whose votes and band would be hard to see among the idle links.
-    has_count: bool,
-    /// Whether it shows a pair of counts, whose bands also take the place of a Byzantine node's links.
+    has_started: bool,
+    /// Whether the stage shows a pair of counts, whose bands also take the place of a Byzantine node's links.
     has_pair: bool,
     /// The user is choosing a link to cut.
     is_cutting: bool,
@@ -75,11 +78,6 @@ const MAX_BOLD_LINK_NODES: usize = 15;
 
 impl NetworkView {
     pub fn new(cluster: &ClusterView, selected: Option<NodeId>) -> NetworkView {
-        let pending_requests = cluster.clients.iter().filter(|_| cluster.load.is_none());
-        let pending_requests = pending_requests.filter_map(|client| {
-            let (_, node, _) = client.pending?;
-            Some((client.id.into(), node.into()))
-        });
         let mut twin_links: Vec<Vec<LinkEnds>> = Vec::new();
         for node in &cluster.nodes {
             for (twin, (endpoints, _)) in node.twins.iter().enumerate() {
@@ -125,14 +123,11 @@ impl NetworkView {
         NetworkView {
             spare_links: spare_links.collect(),
             faulty_links: merge_faults(cluster.faults.iter().filter(is_within_side)),
-            pending_requests: pending_requests
-                .map(|(a, b): LinkEnds| (a.min(b), a.max(b)))
-                .collect(),
             twin_links,
             unlinked_groups: cluster.unlinked_groups.clone(),
             non_members: non_members.map(|node| node.id).collect(),
             selected,
-            has_count: !counts.is_empty(),
+            has_started: cluster.has_started,
             has_pair: counts.iter().any(|(_, count)| count.pair_index.is_some()),
             is_cutting: false,
         }
@@ -156,7 +151,7 @@ impl NetworkView {
         let faulty = self.faulty_links.iter().map(|(link, _)| *link);
         let mut links: Vec<LinkEnds> = self
             .mesh(layout)
-            .chain(self.requests(layout))
+            .chain(layout.client_lines.iter().map(|line| line.ends()))
             .chain(faulty)
             .collect();
         links.sort();
@@ -165,8 +160,10 @@ impl NetworkView {
     }
 
     fn mesh(&self, layout: &StageLayout) -> impl Iterator<Item = LinkEnds> {
-        let is_cluttered = layout.nodes.len() > MAX_IDLE_LINK_NODES || self.has_count;
-        let shows_all = self.is_cutting || !is_cluttered || layout.arrangement != Arrangement::Ring;
+        let is_introduction = !self.has_started
+            && layout.arrangement == Arrangement::Ring
+            && layout.nodes.len() <= MAX_IDLE_LINK_NODES;
+        let shows_all = self.is_cutting || is_introduction;
         let links = layout.links(self.selected).into_iter();
         links
             .filter(move |(a, b)| {
@@ -182,16 +179,6 @@ impl NetworkView {
         let is_unlinked = |group: &NodeSet| ends.difference(*group).is_empty();
         ends.intersection(self.non_members).is_empty()
             && !self.unlinked_groups.iter().any(is_unlinked)
-    }
-
-    /// Leaves out a link that would seem to end at another node or client, or at an entry of a log.
-    fn requests(&self, layout: &StageLayout) -> impl Iterator<Item = LinkEnds> {
-        let links = self.pending_requests.iter().copied();
-        links.filter(|(a, b)| {
-            layout.log_grid.is_none()
-                && !layout.are_separated(*a, *b)
-                && layout.is_link_clear(*a, *b, NodeSet::EMPTY)
-        })
     }
 
     pub fn draw(&self, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
@@ -227,8 +214,17 @@ impl NetworkView {
                 .filter(|(a, b)| !layout.are_separated(*a, *b));
             add(GroupKind::TwinLinks, links.collect(), twin_paint(twin));
         }
-        for link in self.requests(layout).filter(is_healthy) {
-            add(GroupKind::PendingRequest, vec![link], REQUEST_PAINT);
+        for line in layout
+            .client_lines
+            .iter()
+            .filter(|it| is_healthy(&it.ends()))
+        {
+            let (kind, paint) = if line.is_waiting {
+                (GroupKind::PendingRequest, REQUEST_PAINT)
+            } else {
+                (GroupKind::LastContact, CONTACT_PAINT)
+            };
+            add(kind, vec![line.ends()], paint);
         }
         let faulty = &self.faulty_links;
         // Draw all lines before any marks, so that no line crosses out a label.
@@ -245,12 +241,7 @@ impl NetworkView {
                 LinkCondition::Degraded(_) if layout.block_tree.is_some() => {}
                 LinkCondition::Degraded(settings) => {
                     labeled.push(settings);
-                    groups.push(draw_degradation_label(
-                        link,
-                        settings,
-                        curve.point_at(0.5),
-                        lang,
-                    ));
+                    groups.push(draw_degradation_label(link, settings, curve, lang));
                 }
                 _ if index % mark_interval > 0 => {}
                 _ => groups.push(draw_cut_mark(link, condition, curve)),
@@ -260,20 +251,25 @@ impl NetworkView {
     }
 }
 
+/// Writes the label beside the link, since the messages travel on it.
 fn draw_degradation_label(
     link: LinkEnds,
     settings: LinkOverride,
-    midpoint: Point,
+    curve: QuadBezier,
     lang: Lang,
 ) -> ShapeGroup {
-    let mut label = ShapeGroup::new(GroupOwner::Link(link.0, link.1), GroupKind::DegradedLink);
-    let style = TextStyle::new(MIN_FONT_SIZE, Anchor::Middle, ColorToken::Pending).bold();
-    label.text(
-        midpoint + point(0.0, 4.0),
-        degradation_label(settings, lang),
-        style.halo(7.0),
-    );
-    label
+    let text = degradation_label(settings, lang);
+    let normal = curve.tangent_at(0.5).perp();
+    let upward = normal * -normal.y.signum();
+    let half_width = text_width(&text, LABEL_FONT_SIZE) / 2.0;
+    let offset = upward * (LABEL_DISTANCE + half_width * upward.x.abs());
+    let style = TextStyle::new(LABEL_FONT_SIZE, Anchor::Middle, ColorToken::Pending).bold();
+    let label = styled_text(curve.point_at(0.5) + offset, &text, style.halo(7.0));
+    ShapeGroup::of(
+        GroupOwner::Link(link.0, link.1),
+        GroupKind::DegradedLink,
+        vec![label],
+    )
 }
 
 fn draw_faulty_link(

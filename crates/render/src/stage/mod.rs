@@ -6,6 +6,7 @@
 //! All layouts share one set of marks: `node` draws a node, `counts` a count, and `messages` a message.
 
 mod badge;
+mod band_captions;
 mod bands;
 mod block_labels;
 mod blocktree;
@@ -35,8 +36,8 @@ pub mod partitions;
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{Endpoint, NodeId};
 use quorate_core::op::Key;
-use quorate_view::ClusterView;
 use quorate_view::count::Count;
+use quorate_view::{ClusterView, Layer};
 
 use crate::geometry::outline::Outline;
 use crate::layout::{Arrangement, StageLayout};
@@ -85,6 +86,8 @@ pub enum GroupKind {
     TwinLinks,
     /// The link of a pending client request.
     PendingRequest,
+    /// The link on which an idle client has sent its last request.
+    LastContact,
     CutLink,
     /// A slow or lossy link.
     DegradedLink,
@@ -106,6 +109,8 @@ pub enum GroupKind {
     Votes,
     /// The bands around completed quorums.
     Bands,
+    /// The captions of the bands that have no count.
+    BandCaptions,
     /// The label of the nodes that are in both counts of a pair.
     SharedLabel,
     /// What is wrong with the two counts.
@@ -185,6 +190,7 @@ impl GroupKind {
             GroupKind::Links => "links",
             GroupKind::TwinLinks => "twin-links",
             GroupKind::PendingRequest => "pending-request",
+            GroupKind::LastContact => "last-contact",
             GroupKind::CutLink => "cut-link",
             GroupKind::DegradedLink => "degraded-link",
             GroupKind::Edges => "flow-edges",
@@ -196,6 +202,7 @@ impl GroupKind {
             GroupKind::Tether => "tether",
             GroupKind::Votes => "votes",
             GroupKind::Bands => "bands",
+            GroupKind::BandCaptions => "band-captions",
             GroupKind::SharedLabel => "shared-label",
             GroupKind::Warning => "pair-warning",
             GroupKind::Tally => "tally",
@@ -291,7 +298,8 @@ pub fn draw_cluster(
 ) -> Vec<ShapeGroup> {
     let (mut groups, counts) = match &layout.flow {
         Some(flow) => flow::draw(cluster, layout, flow, lang),
-        None => draw_counts(cluster, layout, lang),
+        None if cluster.shows(Layer::Seats) => draw_counts(cluster, layout, lang),
+        None => (Vec::new(), completed_counts(cluster)),
     };
     let bands = bands::bands(&counts, cluster, layout);
     let mut ground = Vec::from_iter((!bands.is_empty()).then(|| bands::draw(&bands)));
@@ -327,7 +335,22 @@ pub fn draw_cluster(
         };
         groups.splice(first_body..first_body, labeler.draw());
     }
+    if bands.iter().any(|band| band.caption.is_some()) {
+        let space = FreeSpace::new(layout, groups.iter());
+        groups.insert(first_body, band_captions::draw(&bands, layout, space, lang));
+    }
     groups
+}
+
+/// Returns the counts that can do without seats, since their bands show their voters.
+fn completed_counts(cluster: &ClusterView) -> Vec<&Count> {
+    let pair = cluster.spotlight.pair.as_ref();
+    let has_quorum = |count: &&Count| match pair.zip(count.pair_index) {
+        Some((pair, index)) => pair.counts[index].is_won(),
+        None => count.attempt.is_won(),
+    };
+    let counts = cluster.counts_beside_nodes().into_iter();
+    counts.map(|(_, count)| count).filter(has_quorum).collect()
 }
 
 /// Draws the counts beside a ring or the logs, and returns them.

@@ -129,7 +129,7 @@ impl PanelData {
         }
         for client in &mut cluster.clients {
             (client.pending, client.last_result, client.queued) = (None, None, 0);
-            client.outcome = ClientOutcome::Idle;
+            (client.outcome, client.last_contact) = (ClientOutcome::Idle, None);
         }
         cluster.components = vec![NodeSet::all(cluster.nodes.len() as u8)];
         cluster.sides = vec![Side::whole(cluster.nodes.len(), cluster.clients.len())];
@@ -137,6 +137,7 @@ impl PanelData {
         cluster.leases.retain(|lease| lease.holder == viewpoint);
         cluster.spotlight = Spotlight::default();
         cluster.counts.clear();
+        cluster.has_started = false;
         (cluster.flow, cluster.load, cluster.shards) = (None, None, None);
         cluster.manual = None;
         cluster.shows_election_timers = false;

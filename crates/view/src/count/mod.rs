@@ -3,6 +3,7 @@
 //!
 //! Every layout draws a [`Count`] in the same way, and differs only in where it puts it.
 
+mod caption;
 mod seats;
 pub(crate) mod traffic;
 
@@ -19,6 +20,7 @@ use crate::spotlight::{QuorumPair, Relation, Spotlight};
 use crate::wording::votes::describe_votes;
 use crate::wording::{Tone, Wordings};
 use crate::{ClusterView, Layer};
+pub use caption::{Caption, quorum_caption};
 pub use seats::{Seat, SeatRow, SeatState};
 pub use traffic::Passage;
 use traffic::VoteTraffic;

@@ -28,10 +28,10 @@ impl WriteRemark {
     /// Byzantine, since such a node does not report what it has learned.
     pub(crate) fn unlearned_choice(run: &Run) -> Option<WriteRemark> {
         let cursor = run.cursor();
-        let (slot, value) = cursor.monitor.unlearned_choice()?;
+        let (slot, choice) = cursor.monitor.unlearned_choice()?;
         let is_honest = cursor.world.byzantine_nodes().is_empty();
         is_honest.then(|| WriteRemark::Chosen {
-            command: value.command,
+            command: choice.value.command,
             position: run.protocol().labels().slot_label(slot),
         })
     }

@@ -59,7 +59,7 @@ impl RequestSummary {
         let was_reverted = request.fate.is_some_and(|write| write.was_reverted);
         let is_chosen = || {
             let choice = run.cursor().monitor.unlearned_choice();
-            choice.is_some_and(|(_, value)| value.request == Some(request.id))
+            choice.is_some_and(|(_, it)| it.value.request == Some(request.id))
         };
         match (request.write_fate(), response) {
             (Some(WriteFate::Lost), _) if is_not_swapped => RequestSummary::LostNotSwapped,

@@ -42,6 +42,26 @@ pub struct UserChoice {
     pub recipient: Option<NodeId>,
 }
 
+/// A value that a quorum has accepted, although no node has counted those acceptances.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct UnlearnedChoice {
+    pub command: Command,
+    pub acceptors: NodeSet,
+}
+
+impl UnlearnedChoice {
+    /// Returns `None` if any node is Byzantine, since such a node does not report what it has learned.
+    fn at_cursor(run: &Run) -> Option<UnlearnedChoice> {
+        let cursor = run.cursor();
+        let (_, choice) = cursor.monitor.unlearned_choice()?;
+        let is_honest = cursor.world.byzantine_nodes().is_empty();
+        is_honest.then_some(UnlearnedChoice {
+            command: choice.value.command,
+            acceptors: choice.acceptors,
+        })
+    }
+}
+
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Spotlight {
     /// What each of the cluster's sides shows.
@@ -52,6 +72,7 @@ pub struct Spotlight {
     pub attempts: Vec<Attempt>,
     /// An attempt on the stage and the one that explains it, which need not be among `attempts`.
     pub pair: Option<QuorumPair>,
+    pub unlearned_choice: Option<UnlearnedChoice>,
     /// A vote that no client asked for and that can still succeed, whether or not a side shows it.
     pub(crate) ongoing_vote: Option<TallyView>,
     /// The votes that a decision takes now. There are several sizes if nodes disagree about the
@@ -83,6 +104,7 @@ impl Spotlight {
         let scenes: Vec<Scene> = chosen.iter().map(|chosen| chosen.scene).collect();
         Spotlight {
             pair: find_pair(tallies, judge, assessor, &scenes, &attempts),
+            unlearned_choice: UnlearnedChoice::at_cursor(run),
             scenes,
             requests,
             quorum_sizes: quorum::sizes(run, &attempts),
@@ -129,9 +151,10 @@ impl Spotlight {
         }
     }
 
-    /// Removes the conditions of the sides, which would give away the answer to a quiz question about the next
-    /// request.
+    /// Removes what no node knows: the conditions of the sides, and a choice that none has learned. They would
+    /// give away the answer to a quiz question about the next request.
     pub fn conceal_conditions(&mut self) {
+        self.unlearned_choice = None;
         for scene in &mut self.scenes {
             scene.condition = None;
         }

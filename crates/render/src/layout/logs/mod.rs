@@ -127,6 +127,7 @@ impl StageLayout {
         self.card_areas.push(CardArea {
             collectors: NodeSet::all(self.nodes.len() as u8),
             bounds: cards,
+            overflow: None,
         });
         rest
     }

@@ -16,7 +16,7 @@ use crate::cluster::messages_since;
 use crate::outcome::order::effect_step;
 
 pub(super) fn chosen_value(run: &Run, request: &RequestState) -> Option<Reason> {
-    let (_, value) = run.cursor().monitor.unlearned_choice()?;
+    let value = run.cursor().monitor.unlearned_choice()?.1.value;
     (value.request == Some(request.id)).then_some(Reason::GaveUpOnChosen(request.id.client))
 }
 
