@@ -49,6 +49,7 @@ fn places_key(cluster: &ClusterView) -> impl PartialEq + use<> {
         cluster.grid_width,
         cluster.can_choose_replicas,
         cluster.has_read_quorums,
+        cluster.vocabulary.names_collector,
         cluster.load.is_some(),
         cluster.shows_election_timers,
         cluster.hidden_layers,

@@ -123,12 +123,14 @@ fn vote_flies_to_the_seat_that_it_then_fills() {
             }
             let last_moment = run.position().at.saturating_sub(Micros(1));
             before.advance_to(last_moment.max(before.position().at));
+            // A copy has the request in its scenario, so its client stands beside the leader.
+            let after = run.copy_to_cursor();
             for layout in [LayoutName::Chart, LayoutName::Ring] {
                 let mut chips = frame(&before, layout).moving.positions.into_iter();
                 let (_, chip) = chips
                     .find(|(id, _)| *id == message)
                     .expect("the vote is drawn");
-                let seat = seat_of(&frame(&run, layout), voter).expect("the vote has a seat");
+                let seat = seat_of(&frame(&after, layout), voter).expect("the vote has a seat");
                 assert!(
                     chip.distance(seat) <= 20.0,
                     "{protocol} in {layout:?}: {chip:?}, {seat:?}"

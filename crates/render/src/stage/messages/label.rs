@@ -1,7 +1,10 @@
-//! Gives one message of each group the protocol's name for it, such as "Promise: accepted x = 4".
+//! Writes beside one message of each group what its token does not say, such as "accepted x = 4" beside a
+//! pill that says "Promise (2,5)".
 //!
-//! A group is a broadcast, or the replies to one. The label goes when the messages arrive.
+//! A group is the messages with the same text on one side of a partition, such as a broadcast.
+//! The label goes when the messages arrive.
 
+use std::array::from_fn;
 use std::cmp::Reverse;
 
 use quorate_core::i18n::{Lang, format_command, render};
@@ -14,17 +17,21 @@ use super::flight::Flight;
 use super::token::{INCIDENTAL_RADIUS, Token};
 use super::{DrawContext, Drawn};
 use crate::geometry::outline::Outline;
-use crate::geometry::{Rect, point};
-use crate::picture::{ColorToken, Paint, Picture};
-use crate::stage::marks::centered_text;
+use crate::geometry::{Point, Rect, point};
+use crate::picture::{Anchor, ColorToken, Paint, Picture, TextStyle};
+use crate::stage::marks::styled_text;
 use crate::text_metrics::{shortenings, text_width};
 
 const FONT_SIZE: f64 = 14.0;
-const LINE_HEIGHT: f64 = 20.0;
+const LINE_HEIGHT: f64 = 18.0;
 /// The margins of a label around its text, for both ends together.
 const PADDING: f64 = 8.0;
 /// The space between a message and its label.
 const GAP: f64 = 2.0;
+/// The number of points at which a label is tested against its message's path.
+const PATH_SAMPLES: usize = 20;
+/// Dims the lines that pass beneath a label.
+const PLATE_PAINT: Paint = Paint::fill(ColorToken::Background).with_opacity(0.75);
 
 /// The labels of a run's messages, which are rendered on demand and indexed like the run's table of labels.
 #[derive(Default)]
@@ -38,11 +45,40 @@ pub(super) struct Label {
     /// The message that the text was rendered from.
     source: Option<LocalizedMsg>,
     pub text: String,
+    /// The text with fewer and fewer details.
+    pub wordings: Vec<String>,
     /// The write that the label names, and its text.
     pub write: Option<(Command, String)>,
 }
 
 impl Label {
+    fn new(source: &LocalizedMsg, lang: Lang) -> Label {
+        let text = render(source, lang);
+        let mut wordings = shortenings(&text);
+        // What follows a colon is a detail too.
+        let before_colon = wordings.last().and_then(|it| it.split_once([':', '：']));
+        wordings.extend(before_colon.map(|(start, _)| start.to_owned()));
+        Label {
+            source: Some(source.clone()),
+            text,
+            wordings,
+            write: named_write(source).map(|write| (write, format_command(write, lang))),
+        }
+    }
+
+    /// Returns the text without what a pill says, which is its start or its value.
+    fn without(&self, pill: &str) -> String {
+        if let Some(rest) = self.text.strip_prefix(pill) {
+            return as_detail(rest).to_owned();
+        }
+        let mut values = self.write.iter().map(|(_, value)| value.as_str());
+        let value = values.find(|value| pill.starts_with(value));
+        match value.and_then(|value| self.text.split_once(value)) {
+            Some((before, after)) => before.trim_end_matches([' ', ':', '：']).to_owned() + after,
+            None => self.text.clone(),
+        }
+    }
+
     /// Returns the name with which the label starts. That of a field keeps its value, as in "success = true".
     pub(super) fn name(&self) -> &str {
         let end = self.text.find([' ', ',', '，', '(', '（', ':', '：']);
@@ -73,11 +109,7 @@ impl Labels {
                 continue;
             };
             if label.source.as_ref() != Some(source) {
-                *label = Label {
-                    source: Some(source.clone()),
-                    text: render(source, lang),
-                    write: named_write(source).map(|write| (write, format_command(write, lang))),
-                };
+                *label = Label::new(source, lang);
             }
         }
     }
@@ -107,37 +139,48 @@ impl Labels {
             });
         let mut wanting: Vec<&Drawn> = drawn.iter().chain(&selected).collect();
         wanting.retain(|one| is_selected(one.flight) || self.is_wanted(one, context));
-        wanting.sort_by_cached_key(|Drawn { flight, .. }| {
+        wanting.sort_by_cached_key(|Drawn { flight, token, .. }| {
+            let has_words = token.as_ref().and_then(Token::text).is_some();
             let message = &flight.message;
             let arrives = message.lost.is_none() && !layout.are_separated(message.from, message.to);
             let length = flight.path.length() as u32;
-            Reverse((is_selected(flight), arrives, length, message.message))
+            Reverse((
+                is_selected(flight),
+                arrives,
+                has_words,
+                length,
+                message.message,
+            ))
         });
-        let mut labeled: Vec<(&InFlightMessage, Rect)> = Vec::new();
+        let mut named: Vec<&InFlightMessage> = Vec::new();
+        let mut taken: Vec<Rect> = Vec::new();
         for one in wanting {
             let message = &one.flight.message;
-            let is_repeated = labeled.iter().any(|(other, _)| {
-                other.label == message.label
-                    && (other.from == message.from || other.to == message.to)
+            let is_repeated = named.iter().any(|other| {
+                other.label == message.label && !layout.are_separated(other.from, message.from)
             });
+            if is_repeated {
+                continue;
+            }
+            let texts = self.texts(one);
+            if texts.is_empty() {
+                named.push(message);
+            }
             let is_free = |bounds: &Rect| {
                 let inner = bounds.inflate(-1.0);
                 layout.viewport.bounds().contains_rect(*bounds)
-                    && !labeled.iter().any(|(_, other)| other.overlaps(*bounds))
+                    && !taken.iter().any(|other| other.overlaps(*bounds))
                     && !drawn.iter().any(|other| other.bounds.overlaps(inner))
                     && !context.foreground.overlaps(inner)
             };
-            let placed = self
-                .texts(one)
-                .into_iter()
-                .filter(|_| !is_repeated)
-                .find_map(|text| {
-                    let bounds = places(one, &text).into_iter().find(is_free)?;
-                    Some((text, bounds))
-                });
+            let placed = texts.iter().find_map(|text| {
+                let bounds = places(one, text).into_iter().find(is_free)?;
+                Some((text, bounds))
+            });
             if let Some((text, bounds)) = placed {
-                draw_label(picture, &text, bounds, message);
-                labeled.push((message, bounds));
+                draw_label(picture, text, bounds, message);
+                named.push(message);
+                taken.push(bounds);
             }
         }
     }
@@ -167,21 +210,36 @@ impl Labels {
                 self.lang,
             )];
         }
-        let mut texts = shortenings(&label.text);
+        let pill = one.token.as_ref().and_then(Token::text);
+        let text = pill.map_or_else(|| label.text.clone(), |pill| label.without(pill));
+        let mut texts = shortenings(&text);
         if let Some(start) = texts.get(1)
-            && let Some(detail) = label.text.strip_prefix(start.as_str())
+            && let Some(detail) = text.strip_prefix(start.as_str())
         {
-            let detail = detail.trim_start_matches([',', '，', ' ']);
-            texts.insert(1, format!("{start}\n{detail}"));
+            let stacked = format!("{start}\n{}", as_detail(detail));
+            // Beside a pill, two short lines stay nearer to it than a long one.
+            texts.insert(usize::from(pill.is_none()), stacked);
         }
-        texts.push(label.name().to_owned());
-        texts.retain(|text| Some(text.as_str()) != one.token.as_ref().and_then(Token::text));
+        if text.starts_with(label.name()) {
+            texts.push(label.name().to_owned());
+        }
         texts
     }
 }
 
-/// Returns the boxes for `text` around a message, those beside its path first.
-fn places(one: &Drawn, text: &str) -> [Rect; 4] {
+/// Removes the punctuation that sets a detail off from what precedes it.
+fn as_detail(text: &str) -> &str {
+    let text = text.trim_start_matches([' ', ',', '，', ':', '：']);
+    let inner = text.strip_prefix(['(', '（']);
+    match inner.and_then(|inner| inner.strip_suffix([')', '）'])) {
+        // A pair such as "(7,1)" keeps its parentheses.
+        Some(inner) if !inner.starts_with(|c: char| c.is_ascii_digit()) => inner,
+        _ => text,
+    }
+}
+
+/// Returns the boxes for `text` around a message, those that keep clear of its path first.
+fn places(one: &Drawn, text: &str) -> [Rect; 8] {
     let widths = text.lines().map(|line| text_width(line, FONT_SIZE));
     let width = widths.fold(0.0, f64::max) + PADDING;
     let height = LINE_HEIGHT * text.lines().count() as f64;
@@ -194,23 +252,31 @@ fn places(one: &Drawn, text: &str) -> [Rect; 4] {
     } else {
         [sideways, upward]
     };
-    [first, first * -1.0, second, second * -1.0]
-        .map(|offset| Rect::from_center(token.center() + offset, width, height))
+    let shift = point(width / 2.0, 0.0);
+    let offsets = [first, second, upward + shift, upward - shift];
+    let mut places: [Rect; 8] = from_fn(|index| {
+        let offset = offsets[index / 2] * [1.0, -1.0][index % 2];
+        Rect::from_center(token.center() + offset, width, height)
+    });
+    let points: [Point; PATH_SAMPLES] =
+        from_fn(|it| path.point_at(it as f64 / PATH_SAMPLES as f64));
+    places.sort_by_key(|place| points.iter().any(|it| place.inflate(-GAP).contains(*it)));
+    places
 }
 
+/// Draws a label without a border, so that it is not taken for a second message.
 fn draw_label(picture: &mut Picture, text: &str, bounds: Rect, message: &InFlightMessage) {
     let ink = match message.lost {
         Some(_) => ColorToken::Danger,
         None => ColorToken::Foreground,
     };
-    let plate = Paint::fill(ColorToken::Panel).with_stroke(ColorToken::Border, 1.2);
-    picture.draw(Outline::Rect(bounds, 6.0), plate);
+    picture.draw(Outline::Rect(bounds.inflate(-1.0), 6.0), PLATE_PAINT);
+    let style = TextStyle::new(FONT_SIZE, Anchor::Middle, ink).halo(0.0);
     for (row, line) in (0u8..).zip(text.lines()) {
         let y = bounds.y + (f64::from(row) + 0.5) * LINE_HEIGHT;
+        let style = if row == 0 { style.bold() } else { style };
         let center = point(bounds.center().x, y);
-        picture
-            .shapes
-            .push(centered_text(center, line, FONT_SIZE, ink));
+        picture.shapes.push(styled_text(center, line, style));
     }
 }
 

@@ -3,8 +3,8 @@
 //!
 //! Every layout animates a message in the same way. Its `part` in the counts on show decides how it looks, and
 //! the layout supplies only its `path`. A `flight` leads it along that path and, if it is a vote, on into its
-//! seat. It is drawn as a `token`, or on a crowded stage as one of the small `markers`, and one message of
-//! each group has a `label`.
+//! seat. It is drawn as a `token` on one line, or on a crowded stage as one of the small `markers`. What a token
+//! has no room for goes into a `label`, which one message of each group has.
 //!
 //! Positions depend only on the run's cursor. State is kept between frames only as a cache.
 
@@ -39,12 +39,11 @@ pub const MESSAGE_RADIUS: f64 = 7.5;
 const MAX_TOKENS: usize = 24;
 /// With more messages than this, all are drawn in batches, without trails or labels.
 const MAX_DETAILED_MESSAGES: usize = 60;
-const TRAIL_WIDTH: f64 = 2.6;
-const TRAIL_OPACITY: f64 = 0.6;
-/// The rest of a message's way, which shows its recipient.
-const AHEAD_PAINT: Paint = Paint::line(ColorToken::Inactive, 2.0).with_opacity(0.4);
-/// That line ends this far before the message does, so as not to cross the text of a cell.
-const AHEAD_SHORTFALL: f64 = 20.0;
+const LINE_WIDTH: f64 = 2.2;
+const LINE_OPACITY: f64 = 0.65;
+const ARROWHEAD_SIZE: f64 = 11.0;
+/// The line of a message to a cell of a log ends this far before the message does, so as not to cross its text.
+const CELL_SHORTFALL: f64 = 20.0;
 /// The opacity of the votes in flight while the deciding vote has the stage.
 const DIMMED_OPACITY: f64 = 0.4;
 /// The outline of the deciding vote, and its distance from the seat.
@@ -159,7 +158,7 @@ impl MessageLayer {
             });
         }
         for one in &drawn {
-            draw_trail(picture, one, context);
+            draw_line(picture, one, context);
         }
         let deciding = flight::deciding_seats(run, layout);
         // A blank pill passes beneath the words of the others.
@@ -190,37 +189,33 @@ impl MessageLayer {
     }
 }
 
-/// Draws the way that a message has come, and for a token the rest of its way.
-fn draw_trail(picture: &mut Picture, drawn: &Drawn, context: DrawContext) {
-    let Flight {
-        message,
-        path,
-        covered,
-        ..
-    } = *drawn.flight;
+/// Draws an arrow along the whole way of a token. A marker has only a trail, and so has a token in a flowchart,
+/// whose edges are arrows already.
+fn draw_line(picture: &mut Picture, drawn: &Drawn, context: DrawContext) {
+    let (layout, flight) = (context.layout, drawn.flight);
+    let Flight { message, path, .. } = *flight;
     if message.queued {
         return;
     }
-    // A flowchart has an edge there already.
-    if drawn.token.is_some() && message.lost.is_none() && context.layout.flow.is_none() {
-        let ahead = path
-            .reversed()
-            .prefix((path.length() - covered).max(0.0))
-            .reversed();
-        let length = ahead.length() - AHEAD_SHORTFALL;
-        if length > 0.0 {
-            picture.draw(Outline::Cubic(ahead.prefix(length)), AHEAD_PAINT);
-        }
-    }
-    // A cross alone would not say whose message it was.
-    if !context.reduced_motion || message.lost.is_some() {
-        let color = match &drawn.token {
-            Some(token) if message.lost.is_none() => token.fill().color(),
-            _ => markers::message_color(&message),
+    let token = drawn.token.as_ref().filter(|_| message.lost.is_none());
+    let color = token.map_or(markers::message_color(&message), |it| it.fill().color());
+    let opacity = LINE_OPACITY * message.lost.map_or(1.0, f64::from);
+    let paint = Paint::line(color, LINE_WIDTH).with_opacity(opacity);
+    if layout.flow.is_none() && token.is_some_and(|it| it.has_appeared(flight)) {
+        let mut grid = layout.log_grid.iter();
+        let arrow = if grid.any(|grid| path.end().x < grid.left_of(grid.columns.len())) {
+            path.prefix(path.length() - CELL_SHORTFALL)
+        } else {
+            path
         };
-        let opacity = TRAIL_OPACITY * message.lost.map_or(1.0, f64::from);
-        let paint = Paint::line(color, TRAIL_WIDTH).with_opacity(opacity);
-        picture.draw(Outline::Cubic(path.prefix(covered)), paint);
+        let shaft = arrow.prefix(arrow.length() - 0.8 * ARROWHEAD_SIZE);
+        if !layout.has_line(message.from, message.to) {
+            picture.draw(Outline::Cubic(shaft), paint);
+        }
+        picture.arrowhead(shaft.end(), arrow.end(), ARROWHEAD_SIZE, color);
+    } else if !context.reduced_motion || message.lost.is_some() {
+        // A cross alone would not say whose message it was.
+        picture.draw(Outline::Cubic(path.prefix(flight.covered)), paint);
     }
 }
 

@@ -1,4 +1,5 @@
-//! Draws a message as the thing that it becomes: a value as a pill, and a vote as a round, numbered chip.
+//! Draws a message as a pill with its name or its value. A vote that has a seat to land in is a round, numbered
+//! chip instead.
 
 use quorate_core::i18n::{format_command, render};
 use quorate_core::ids::NodeId;
@@ -26,9 +27,11 @@ use crate::text_metrics::{first_fitting, text_width};
 const PILL_FONT_SIZE: f64 = 15.0;
 const PILL_PADDING: f64 = 8.0;
 const PILL_HEIGHT: f64 = 25.0;
-const MAX_PILL_WIDTH: f64 = 150.0;
+const MAX_PILL_WIDTH: f64 = 172.0;
 /// A pill may be this wide on any link, which is enough for a value.
 const MIN_PILL_ROOM: f64 = 84.0;
+/// In a larger cluster, the pills of a broadcast would cover each other if they held more than a word.
+const MAX_NODES_WITH_LONG_PILLS: usize = 5;
 /// The size of a pill whose words do not fit, or are hidden.
 const BLANK_PILL_SIZE: Point = point(22.0, 13.0);
 const CHIP_RADIUS: f64 = 14.0;
@@ -66,7 +69,7 @@ impl Token {
         let message = &flight.message;
         let hue = flight.site.and_then(|site| site.routing.hue);
         let sender = message.from.node().filter(|_| message.to.node().is_some());
-        let chip_fill = match (flight.part, message.kind) {
+        let reply_fill = match (flight.part, message.kind) {
             (Part::LateVote, _) => Some(Fill::Absent),
             (_, MessageKind::Rejection) => Some(Fill::Pale(ColorToken::Danger)),
             // A vote that comes after the decision is no part of the quorum.
@@ -75,7 +78,11 @@ impl Token {
             (_, MessageKind::Ack) => Some(Fill::Empty),
             _ => None,
         };
-        if let Some((voter, fill)) = sender.zip(chip_fill) {
+        let reply = sender.zip(reply_fill);
+        // In a flowchart, every reply travels toward the seats.
+        let has_seat =
+            matches!(flight.part, Part::Vote | Part::LateVote) || context.layout.flow.is_some();
+        if let Some((voter, fill)) = reply.filter(|_| has_seat) {
             return Token::Chip { voter, fill };
         }
         let pill = Pill {
@@ -84,22 +91,14 @@ impl Token {
             label,
             context,
         };
-        let fill = pill.fill();
-        // On a short link, the nodes would hide both ends of a long name.
-        let width = match sender {
-            Some(_) => (0.9 * flight.path.length()).clamp(MIN_PILL_ROOM, MAX_PILL_WIDTH),
-            None => MAX_PILL_WIDTH,
-        };
-        let room = width - 2.0 * PILL_PADDING;
-        let value = pill
-            .write()
-            .map(|(_, value)| value.clone())
-            .filter(|_| sender.is_none());
-        match first_fitting(
-            pill.text(fill).into_iter().chain(value),
-            PILL_FONT_SIZE,
-            room,
-        ) {
+        let fill = reply.map_or_else(|| pill.fill(), |(_, fill)| fill);
+        // Where every node votes to every other, their pills would cover the ring.
+        if context.layout.has_crossing_votes()
+            && (reply.is_some() || message.kind == MessageKind::Poll)
+        {
+            return Token::BlankPill(fill);
+        }
+        match first_fitting(pill.wordings(fill), PILL_FONT_SIZE, pill.room()) {
             Some((text, size)) => Token::Pill { text, size, fill },
             None => Token::BlankPill(fill),
         }
@@ -255,22 +254,60 @@ impl Pill<'_> {
         }
     }
 
-    fn text(&self, fill: Fill) -> Option<String> {
-        let (layout, message) = (self.context.layout, &self.flight.message);
-        let is_open = fill == Fill::Pale(ColorToken::Pending) && layout.has_tentative_values;
+    /// Returns the width that is left to the text.
+    fn room(&self) -> f64 {
+        let path = self.flight.path;
+        // On a short link, the nodes would hide both ends of a long name, unless they are above and below it.
+        let flatness = (path.end() - path.point_at(0.0)).normalize().x.abs();
+        let width = if self.is_of_client() {
+            MAX_PILL_WIDTH
+        } else {
+            (path.length() / flatness.max(0.5)).clamp(MIN_PILL_ROOM, MAX_PILL_WIDTH)
+        };
+        width - 2.0 * PILL_PADDING
+    }
+
+    /// Returns what the pill could say, longest first.
+    fn wordings(&self, fill: Fill) -> Vec<String> {
+        let layout = self.context.layout;
         if let Some(text) = self.in_logs() {
-            return Some(text);
+            return vec![text];
         }
-        match (self.write(), message.kind) {
-            _ if self.is_of_client() => Some(self.label?.text.clone()),
+        let Some(label) = self.label else {
+            return Vec::new();
+        };
+        if self.is_of_client() {
+            let value = self.write().map(|(_, value)| value.clone());
+            return [label.text.clone()].into_iter().chain(value).collect();
+        }
+        let has_names = layout.shows(Layer::MessageNames);
+        let is_roomy = layout.flow.is_none() && layout.nodes.len() <= MAX_NODES_WITH_LONG_PILLS;
+        let long = label.wordings.iter().filter(|_| has_names && is_roomy);
+        match self.value(fill) {
+            Some(value) => {
+                // The name must not displace the value.
+                let named = self.write().map_or(&value, |(_, named)| named);
+                let long = long.filter(|text| text.contains(named)).cloned();
+                long.chain([value.clone()]).collect()
+            }
+            None => {
+                let name = has_names.then(|| label.name().to_owned());
+                long.cloned().chain(name).collect()
+            }
+        }
+    }
+
+    /// Returns the value that the message proposes or announces.
+    fn value(&self, fill: Fill) -> Option<String> {
+        let is_open =
+            fill == Fill::Pale(ColorToken::Pending) && self.context.layout.has_tentative_values;
+        match (self.write(), self.flight.message.kind) {
             _ if let Some(write @ Command::Write { .. }) = self.decision() => {
                 Some(format_command(write, self.context.lang))
             }
             (Some((_, value)), _) if is_open => Some(format!("{value}?")),
             (Some((_, value)), MessageKind::Proposal | MessageKind::Request) => Some(value.clone()),
-            _ => layout
-                .shows(Layer::MessageNames)
-                .then_some(self.label?.name().to_owned()),
+            _ => None,
         }
     }
 

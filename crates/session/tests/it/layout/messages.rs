@@ -13,8 +13,8 @@ use super::bounds::DrawingArea;
 use super::states::Demo;
 use super::{LAPTOP, PHONE, PROJECTOR};
 
-/// How far the text of a label may be from the center of its marker, which can be a pill.
-const MAX_DISTANCE: f64 = 60.0;
+/// How far a line of a label may be from the center of its marker. The widest pill reaches 86 from there.
+const MAX_DISTANCE: f64 = 95.0;
 
 /// Plays the next 300 ms and returns the labels that were shown. Panics if one meets a node, a
 /// badge, a tag, a chip, a card or a marker.
@@ -73,16 +73,15 @@ fn every_kind_of_message_in_a_write_is_labeled() {
             let mut demo = Demo::open("vote", nodes).expect("the vote allows any size");
             demo.write(0);
             let seen = watch_labels(&mut demo, area);
-            for label in ["Propose x = 2", "Yes", "Commit x = 2"] {
-                assert!(
-                    seen.contains(label),
-                    "{label} with {nodes} nodes in {:?}: {seen:?}",
-                    area.size
-                );
+            let has = |text: &str| seen.contains(text);
+            let context = format!("{nodes} nodes in {:?}: {seen:?}", area.size);
+            // If a pill has only the value, a label has the name.
+            for (name, value) in [("Propose", "x = 2?"), ("Commit", "x = 2")] {
+                let is_whole = has(&format!("{name} x = 2"));
+                assert!(is_whole || has(name) && has(value), "{name}, {context}");
             }
-            for token in ["x = 2", "x = 2?", "3"] {
-                assert_eq!(seen.contains(token), nodes < 15, "{token}: {seen:?}");
-            }
+            assert!(has("Yes"), "{context}");
+            assert_eq!(has("3"), nodes < 15, "{context}");
         }
     }
 }

@@ -7,6 +7,7 @@ mod flow_random;
 mod logs;
 mod messages;
 mod partitions;
+mod ring;
 mod states;
 
 use quorate_core::i18n::Lang;
