@@ -193,7 +193,7 @@ export const STAGE_SCENES = {
   "byzantine-conflict": [runAt(example("vote-byzantine-one-of-three"), "ring", 400), LAPTOP],
   "pbft-ring": [runAt(pbft, "ring", 250), LAPTOP],
   "ring-partition": [runAt(partitionedVote, "ring", 1300), LAPTOP],
-  "ring-nine": [runAt(vote([write(50, "A", 1, 1)], 9), "ring", 550), LAPTOP],
+  "ring-nine": [sandbox(addFourNodes, showRing, writeOnce), LAPTOP],
   "logs-partition": [runAt(partitionedRaft, "logs", 3300), LAPTOP],
   "weighted-votes": [runAt(weighted, "chart", 700), LAPTOP],
   comparison: [runAt(vote([write(50, "A", 1, 1)]), "chart", 550, vote([], 3)), LAPTOP],
