@@ -151,6 +151,7 @@ fn classes(session: &Session) -> Classes {
         scene.origin.map(|_| "with-figure-origin"),
         articles::ui::leads_back_to_article(session).then_some("with-article-return"),
         lecture::ui::shown_question(session).map(|_| "with-slide-question"),
+        lecture::ui::has_question_column(session).then_some("with-question-column"),
         scene.activity.challenge().map(|_| "with-challenge"),
         scene.closing_lecture().map(|_| "with-closing"),
         scene.opening_lecture().map(|_| "with-opening"),

@@ -7,18 +7,10 @@ import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { chromium } from "@playwright/test";
 import { STAGE_SCENES } from "./screenshots/stage-scenes.mjs";
-import {
-  isOnSlide,
-  openApp,
-  openExample,
-  openExamples,
-  pause,
-  press,
-  waitForFrames,
-  waitForStableLayout,
-} from "./support/app.mjs";
+import { openApp, openExample, openExamples, pause, press, waitForFrames, waitForStableLayout } from "./support/app.mjs";
 import { chromiumOptions } from "./support/browsers.mjs";
 import { LAPTOP, readLectures, readLessons, readRepositoryJson } from "./support/data.mjs";
+import { lessonFrames, slideFrames } from "./support/frames.mjs";
 import { findObscuredContent } from "./support/layout.mjs";
 import { startServer } from "./support/server.mjs";
 
@@ -35,56 +27,8 @@ const VARIANTS = [
 ];
 /** How many frames a run plays before it is captured. */
 const PLAY_FRAMES = 150;
-/** The longest time for which the overlap proof keeps its text during an animation. */
-const LONGEST_PAUSE_MS = 3000;
 
 // A scene navigates to some state and calls `capture(label)` wherever a screenshot is wanted.
-
-/** Captures each frame of a step: its captions, its question and its answer. */
-const lessonScene = (lesson, step) => async (page, capture) => {
-  // Playback then jumps from one frame to the next.
-  await page.emulateMedia({ reducedMotion: "reduce" });
-  await openApp(page, `?lesson=${lesson}&step=${step}`);
-  const nextCaption = page.getByTestId("learn-next-caption");
-  let captions = 0;
-  const captureCaptions = async () => {
-    await waitForStableLayout(page);
-    while (await nextCaption.isVisible()) {
-      await capture(`caption ${++captions}`);
-      await nextCaption.click();
-      await waitForStableLayout(page);
-    }
-  };
-  await captureCaptions();
-  await page.getByTestId("learn-reveal").waitFor();
-  await capture("question");
-  await press(page, "1");
-  await captureCaptions();
-  await page.getByTestId("learn-next").waitFor();
-  await capture("answer");
-};
-
-/** Waits for the end of an animation of the overlap proof, which runs in real time. */
-async function waitForStableText(page) {
-  const read = () => page.locator("body").innerText();
-  let before;
-  do {
-    before = await read();
-    await page.waitForTimeout(LONGEST_PAUSE_MS);
-  } while ((await read()) !== before);
-}
-
-/** Captures a slide at each press of the clicker. */
-const slideScene = (id, slide) => async (page, capture) => {
-  await page.emulateMedia({ reducedMotion: "reduce" });
-  await openApp(page, `?lecture=${id}&step=${slide}`);
-  for (let frame = 1; await isOnSlide(page, slide); frame++) {
-    await capture(`frame ${frame}`);
-    await press(page, "PageDown");
-    await waitForStableLayout(page);
-    if (await page.getByTestId("intersection").isVisible()) await waitForStableText(page);
-  }
-};
 
 const runScene = (setUp) => async (page, capture) => {
   await openApp(page);
@@ -139,10 +83,10 @@ function allScenes() {
   const systemsWithRun = systems.filter(({ demo, presentation }) => presentation || (demo && !demo.includes("/")));
   return [
     ...readLessons().flatMap(({ id, steps }) =>
-      steps.map((_, index) => [`lessons/${id}/${index + 1}`, lessonScene(id, index + 1)]),
+      steps.map((_, index) => [`lessons/${id}/${index + 1}`, lessonFrames(id, index + 1)]),
     ),
     ...readLectures().flatMap(({ id, slides }) =>
-      slides.map((_, index) => [`slides/${id}/${index + 1}`, slideScene(id, index + 1)]),
+      slides.map((_, index) => [`slides/${id}/${index + 1}`, slideFrames(id, index + 1)]),
     ),
     ...systemsWithRun.map(({ id }) => [`systems/${id}`, systemScene(id)]),
     ...Object.entries(VIEW_SCENES).map(([name, scene]) => [`views/${name}`, scene]),

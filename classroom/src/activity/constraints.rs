@@ -135,10 +135,7 @@ impl Scene<'_> {
             // A load test has too many lanes and messages to be read from a distance.
             StepPanel::Sequence => (!self.active.run().is_load_test()).then_some(Panel::Sequence),
             StepPanel::History => Some(Panel::Extension(HISTORY_PANEL, 0)),
-            StepPanel::Experiment => {
-                let is_due = self.answer().is_some() || !staging.step.has_question();
-                is_due.then_some(Panel::Extension(PLOT_PANEL, 0))
-            }
+            StepPanel::Experiment => Some(Panel::Extension(PLOT_PANEL, 0)),
         }
     }
 

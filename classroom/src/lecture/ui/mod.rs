@@ -22,7 +22,7 @@ use editor::LectureEditor;
 pub(crate) use editor::unreadable_notices;
 use presentation::{SlideList, closing_slide};
 pub(crate) use presentation::{
-    question_card, shown_question, slide_counter, slide_heading, slide_text,
+    has_question_column, question_card, shown_question, slide_counter, slide_heading, slide_text,
 };
 use text_slide::{opening_slide, text_slide};
 

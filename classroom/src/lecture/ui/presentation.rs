@@ -69,6 +69,13 @@ pub(crate) fn slide_counter(app: &App) -> Option<Html> {
     })
 }
 
+/// Returns whether the slide has a question. Its column stays free in every frame, so that no node moves when
+/// the question appears.
+pub(crate) fn has_question_column(session: &Session) -> bool {
+    let step = session.scene().shown_step();
+    session.view() == View::Present && step.is_some_and(LessonStep::has_question)
+}
+
 /// Returns the step whose question is shown to the audience.
 pub(crate) fn shown_question(session: &Session) -> Option<&LessonStep> {
     let step = session.scene().presented_question();

@@ -180,6 +180,11 @@ impl<'a> Scene<'a> {
         step.map_or(0, |step| step.question.options.len())
     }
 
+    /// Returns whether the plot of the step's experiment can be shown without giving away an answer.
+    pub fn is_plot_due(self) -> bool {
+        self.answer().is_some() || self.step().is_some_and(|step| !step.has_question())
+    }
+
     /// Returns the step whose question the audience should see. A slide's captions may come before
     /// the question, or continue the story after its answer.
     pub fn presented_question(self) -> Option<&'a LessonStep> {

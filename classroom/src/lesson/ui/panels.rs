@@ -23,8 +23,13 @@ pub(crate) fn panel(app: &App, name: &str) -> Option<Html> {
         }
         PLOT_PANEL => {
             let index = scene.step()?.experiment()?;
-            let question = experiments::EXPERIMENTS[index].question;
-            (question, experiments::ui::default_plot(app, index))
+            // The panel is there from the start, so that no node moves when the plot appears.
+            let plot = if scene.is_plot_due() {
+                experiments::ui::default_plot(app, index)
+            } else {
+                html! { <p class="muted">{ context.t(key!("learn.panel.plot_later")) }</p> }
+            };
+            (experiments::EXPERIMENTS[index].question, plot)
         }
         _ => return None,
     };

@@ -167,9 +167,11 @@ fn plot_appears_only_with_the_answer() {
         json!({"panel": "experiment", "experiment": "availability"}),
     ));
     rest(&mut user);
-    assert_eq!(user.session.shown_panel(true), None);
+    let panel = user.session.shown_panel(true);
+    assert!(panel.is_some() && !user.session.scene().is_plot_due());
     user.dispatch_learn(LearnIntent::Reveal);
-    assert!(user.session.shown_panel(true).is_some());
+    assert_eq!(user.session.shown_panel(true), panel);
+    assert!(user.session.scene().is_plot_due());
 }
 
 #[test]
