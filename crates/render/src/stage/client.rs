@@ -80,7 +80,7 @@ pub(crate) fn draw(client: &ClientDetail, layout: &StageLayout, lang: Lang) -> V
             .chain(brief)
             .chain([letter]);
         write(names.collect(), NAME_FONT_SIZE, -9.5, ColorToken::Client);
-        write(replies, REPLY_FONT_SIZE, 9.5, color);
+        write(replies, REPLY_FONT_SIZE, 8.5, color);
     }
     let queue = (client.queued > 0).then(|| queue_badge(owner, client.queued, bounds));
     [body].into_iter().chain(queue).collect()

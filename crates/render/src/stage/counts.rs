@@ -20,7 +20,7 @@ use crate::layout::{MAX_MESH_NODES, StageLayout};
 use crate::picture::{ColorToken, Paint};
 
 /// The width of the line from a collector to its count, which is that of a counted vote.
-const TETHER_WIDTH: f64 = 4.0;
+const TETHER_WIDTH: f64 = 3.2;
 
 /// Names and counts a tally, such as "Votes for x = 3: 2 of 5".
 pub fn tally_text(view: &TallyView, lang: Lang) -> String {

@@ -38,13 +38,13 @@ pub(crate) enum Stroke {
 impl Stroke {
     pub(crate) fn paint(self) -> Paint {
         match self {
-            Stroke::Unused | Stroke::SameNode => Paint::line(ColorToken::Muted, 2.0),
-            Stroke::Moot => Paint::line(ColorToken::Inactive, 2.0).dashed(&[5.0, 4.0]),
-            Stroke::Broken => Paint::line(ColorToken::Danger, 2.0).dashed(&[5.0, 4.0]),
-            Stroke::Degraded => Paint::line(ColorToken::Pending, 2.2).dashed(&[8.0, 4.0, 2.0, 4.0]),
-            Stroke::Used => Paint::line(ColorToken::Foreground, 2.2),
-            Stroke::Answered(color) => Paint::line(color, 2.6),
-            Stroke::Counted(color) => Paint::line(color, 4.0),
+            Stroke::Unused | Stroke::SameNode => Paint::line(ColorToken::Muted, 1.6),
+            Stroke::Moot => Paint::line(ColorToken::Inactive, 1.6).dashed(&[5.0, 4.0]),
+            Stroke::Broken => Paint::line(ColorToken::Danger, 1.8).dashed(&[5.0, 4.0]),
+            Stroke::Degraded => Paint::line(ColorToken::Pending, 1.8).dashed(&[8.0, 4.0, 2.0, 4.0]),
+            Stroke::Used => Paint::line(ColorToken::Foreground, 1.8),
+            Stroke::Answered(color) => Paint::line(color, 2.1),
+            Stroke::Counted(color) => Paint::line(color, 3.2),
         }
     }
 }

@@ -101,7 +101,12 @@ impl ChartLayout {
         } else {
             let ratio = (half_width - 1.5 * CORNER_CLEARANCE) / self.reach.max(1.0);
             let port = point(center + offset * ratio.min(MAX_PORT_RATIO), port_y);
-            (port, point(0.4, 0.42), 0.62)
+            // An arrowhead at the count must be steep enough to be seen whole.
+            if port_y > tip.y {
+                (port, point(0.18, 0.62), 0.7)
+            } else {
+                (port, point(0.4, 0.42), 0.62)
+            }
         };
         let way = tip - port;
         CubicBezier([
@@ -135,8 +140,7 @@ impl StageLayout {
     /// Returns the edge from a diamond to the count.
     pub fn vote_edge(&self, chart: &ChartLayout, node: NodeId) -> CubicBezier {
         let [_, _, tip, _] = self.corners(node);
-        let [_, _, top_right, right, ..] = chart.count_corners();
-        let side = top_right.lerp(right, 0.5);
+        let [_, _, _, side, ..] = chart.count_corners();
         chart.fan_edge(chart.count.y, side, tip).reversed()
     }
 

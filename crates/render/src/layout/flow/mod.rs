@@ -23,10 +23,10 @@ const VERTICAL_MARGIN: f64 = 7.0;
 /// The space between a chart and the edge of the stage or the center line of a crack.
 const SIDE_MARGIN: f64 = 9.0;
 /// The widths of the collector and of the count, unless many edges need more or the chart has less.
-const COLLECTOR_WIDTH: f64 = 290.0;
+const COLLECTOR_WIDTH: f64 = 270.0;
 const COUNT_WIDTH: f64 = 420.0;
 /// The width that each edge adds to those boxes.
-const PORT_WIDTH: f64 = 52.0;
+const PORT_WIDTH: f64 = 46.0;
 /// The least space on either side of the collector, for the edges that leave it there.
 const COLLECTOR_MARGIN: f64 = 22.0;
 /// The width of a hexagon's tips: relative to its own, and at most.
@@ -35,7 +35,7 @@ const MAX_TIP_WIDTH: f64 = 24.0;
 /// The space between a hexagon's border and its count.
 const COUNT_PADDING: f64 = 4.0;
 /// With this much room for each diamond, the chart is centered on the stage despite its steps.
-const ROOMY_CELL_WIDTH: f64 = 200.0;
+const ROOMY_CELL_WIDTH: f64 = 140.0;
 const MIN_WIDTH_FOR_MARGINS: f64 = 290.0;
 const STEPS_WIDTH: f64 = 122.0;
 /// The narrowest stage that has the chain of steps beside its chart.

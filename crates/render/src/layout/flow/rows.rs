@@ -3,15 +3,16 @@
 use crate::geometry::Rect;
 
 /// The smallest and the preferred height of each part below the clients, from top to bottom.
-type Heights = [(f64, f64); 6];
+type Heights = [(f64, f64); 7];
 
 const HEIGHTS: Heights = [
-    (26.0, 32.0),  // the request and the reply
+    (26.0, 38.0),  // the request and the reply
     (36.0, 40.0),  // the collector
     (28.0, 56.0),  // the edges to the voters
     (64.0, 114.0), // the voters
-    (30.0, 48.0),  // their edges to the count
-    (80.0, 108.0), // the count
+    (30.0, 52.0),  // their edges to the count
+    (80.0, 90.0),  // the count
+    (0.0, 14.0),   // the space below it
 ];
 /// A grid of voters needs more room, and its count has no seats.
 const GRID_HEIGHTS: Heights = [
@@ -20,7 +21,8 @@ const GRID_HEIGHTS: Heights = [
     (20.0, 30.0),
     (120.0, 196.0),
     (20.0, 30.0),
-    (46.0, 54.0),
+    (46.0, 58.0),
+    (0.0, 8.0),
 ];
 /// How far the rows grow on a tall stage. At 1, they have their preferred heights.
 const MAX_STRETCH: f64 = 1.5;
@@ -47,7 +49,7 @@ impl Rows {
             return None;
         }
         let mut rest = area;
-        let [_, collector, _, voters, _, count] = heights.map(|(smallest, preferred)| {
+        let [_, collector, _, voters, _, count, _] = heights.map(|(smallest, preferred)| {
             let row;
             let extra = (preferred - smallest) * stretch.min(MAX_STRETCH);
             (row, rest) = rest.split_top(smallest + extra);

@@ -13,7 +13,7 @@ use crate::layout::{Disc, StageLayout};
 const MIN_CELL: (f64, f64) = (50.0, 60.0);
 const MAX_CELL_WIDTH: f64 = 136.0;
 /// The greatest distance between two diamonds in a row.
-const MAX_PITCH: f64 = 214.0;
+const MAX_PITCH: f64 = 256.0;
 const MAX_CELL_HEIGHT_IN_FRAME: f64 = 84.0;
 const FRAME_PADDING: f64 = 5.0;
 const GRID_CELL_WIDTH: f64 = 70.0;
@@ -27,10 +27,12 @@ pub(super) fn fits_in_row(count: u8, width: f64) -> bool {
 impl DiamondSize {
     /// Returns the largest diamond that fits into a cell.
     fn with_labels(w: f64, h: f64) -> DiamondSize {
-        let width = w - (0.07 * w).max(4.0);
+        // A narrow cell needs its width for the text.
+        let gap = (0.25 * (w - 60.0)).min(0.17 * w).max(4.0);
+        let width = w - gap;
         DiamondSize {
-            width: width.min(2.1 * h),
-            height: h.min(1.35 * width),
+            width: width.min(1.85 * h),
+            height: h.min((1.05 * width).max(80.0)).min(1.35 * width),
             has_labels: true,
         }
     }
@@ -57,7 +59,7 @@ impl StageLayout {
             return self.place_in_frames(charts, most.into());
         }
         let roomy = roomy_width(rows.voters.w);
-        let has_margins = self.sides.len() > 1 && fits_in_row(2 * most, roomy);
+        let has_margins = fits_in_row(2 * most, roomy);
         let width = if has_margins { roomy } else { rows.voters.w };
         let pitch = (width / f64::from(most)).min(MAX_PITCH);
         let size = DiamondSize::with_labels(pitch, rows.voters.h);

@@ -1,19 +1,23 @@
 //! Draws the box of the node that collects the votes.
 
+use quorate_core::i18n::{render, render_capitalized};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_view::NodeDetail;
 
 use super::{BORDER_WIDTH, CORNER_RADIUS, ChartPainter, text};
 use crate::geometry::outline::Outline;
 use crate::picture::{ColorToken, Paint};
-use crate::stage::marks::{Fill, HATCH_PAINT, hatch_rect};
+use crate::stage::marks::{Fill, HATCH_PAINT, centered_text, hatch_rect};
 use crate::stage::{GroupKind, GroupOwner, ShapeGroup};
+use crate::text_metrics::text_width;
 
 /// The box has no color, since each color stands for a kind of count.
 pub(crate) const COLLECTOR_FILL: Fill = Fill::Pale(ColorToken::Muted);
-const TITLE_SIZE: f64 = 19.0;
+const TITLE_SIZE: f64 = 18.0;
+/// The space that the title and the detail leave free if they share a line.
+const LINE_PADDING: f64 = 20.0;
 /// The sizes of the title and the second line, if there is one.
-const TWO_LINE_SIZES: [f64; 2] = [18.0, 14.0];
+const TWO_LINE_SIZES: [f64; 2] = [16.0, 13.5];
 /// The border of a box that no node fills.
 const VACANT_PAINT: Paint = Paint::fill(ColorToken::Panel)
     .with_stroke(ColorToken::Inactive, 1.6)
@@ -45,6 +49,11 @@ impl ChartPainter<'_> {
             let lines = hatch_rect(bounds.inflate(-3.0)).collect();
             group.draw(Outline::Lines(lines), HATCH_PAINT);
         }
+        if let Some(line) = self.title_with_detail() {
+            let line = centered_text(bounds.center(), &line, TITLE_SIZE, ink);
+            group.shapes.push(line);
+            return group;
+        }
         let (upper, lower) = bounds.inflate(-2.0).split_top(0.55 * (bounds.h - 4.0));
         let [title_size, detail_size] = TWO_LINE_SIZES;
         let detail = text::line(&collector.detail, self.lang, lower, detail_size, ink);
@@ -56,5 +65,14 @@ impl ChartPainter<'_> {
         group.shapes.extend(title);
         group.shapes.extend(detail.map(text::regular));
         group
+    }
+
+    /// Returns the title followed by the detail, if one line has room for both in full.
+    fn title_with_detail(&self) -> Option<String> {
+        let collector = &self.chart.collector;
+        let detail = render(collector.detail.first()?, self.lang);
+        let title = render_capitalized(collector.title.first()?, self.lang);
+        let line = format!("{title} · {detail}");
+        (text_width(&line, TITLE_SIZE) + LINE_PADDING <= self.places.collector.w).then_some(line)
     }
 }

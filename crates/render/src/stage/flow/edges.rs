@@ -46,9 +46,12 @@ impl ChartPainter<'_> {
             .flow
             .ports_of(self.places)
             .filter(|port| port.clients.len() > 1);
-        let frames = groups.map(|port| port.bounds).chain(self.places.frame);
-        let paint = Paint::line(ColorToken::Inactive, 1.2);
-        frames.map(move |bounds| Shape::Path(Outline::Rect(bounds, CORNER_RADIUS + 3.0), paint))
+        // An outline would double those of the cards.
+        let trays = groups.map(|port| (port.bounds, Paint::fill(ColorToken::Border)));
+        let outline = Paint::line(ColorToken::Inactive, 1.2);
+        trays
+            .chain(self.places.frame.map(|bounds| (bounds, outline)))
+            .map(|(bounds, paint)| Shape::Path(Outline::Rect(bounds, CORNER_RADIUS + 5.0), paint))
     }
 
     /// Returns the faults on the links from an endpoint to the collector, and back.

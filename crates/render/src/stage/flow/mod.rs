@@ -21,7 +21,7 @@ use crate::picture::ColorToken;
 pub(crate) use collector::COLLECTOR_FILL;
 
 pub(super) const CORNER_RADIUS: f64 = 9.0;
-const BORDER_WIDTH: f64 = 2.2;
+const BORDER_WIDTH: f64 = 1.8;
 
 /// Draws one side's chart.
 struct ChartPainter<'a> {

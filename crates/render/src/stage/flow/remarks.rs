@@ -9,7 +9,7 @@ use crate::geometry::{Point, Rect, point};
 use crate::picture::{Anchor, ColorToken, Shape};
 use crate::stage::{GroupKind, GroupOwner, ShapeGroup};
 
-const FONT_SIZE: f64 = 14.0;
+const FONT_SIZE: f64 = 15.0;
 const LINE_HEIGHT: f64 = 17.0;
 /// The space between a remark and the box or the crack beside it.
 const GAP: f64 = 8.0;
@@ -61,7 +61,7 @@ impl ChartPainter<'_> {
         let shapes = remarks
             .into_iter()
             .filter_map(|(wordings, (start, direction), color)| {
-                self.remark(wordings, start, direction, color)
+                self.remark(wordings, start, places.limit(direction), color)
             });
         ShapeGroup::of(
             GroupOwner::Stage,
@@ -81,18 +81,16 @@ impl ChartPainter<'_> {
             collector.center().x + inward * collector.w / 2.0,
             collector.y + 2.0,
         );
-        self.remark(&wordings, start, inward, ColorToken::Danger)
+        self.remark(&wordings, start, places.limit(inward), ColorToken::Danger)
             .or_else(|| {
                 let edges = places.ports.iter().map(|port| places.request_edge(port));
                 let offsets = edges.map(|edge| inward * (edge.end().x - places.center_x()));
                 let offset = offsets.fold(0.0, f64::max) + PILL_CLEARANCE;
-                let start = point(
-                    places.center_x() + inward * offset,
-                    collector.y - LINE_HEIGHT / 2.0 - 3.0,
-                );
+                let end = places.center_x() + inward * offset;
+                let start = point(places.limit(inward), collector.y - LINE_HEIGHT / 2.0 - 3.0);
                 // The edges of a client that reaches several sides pass there.
                 let is_free = self.flow.shared_clients.is_none();
-                self.remark(&wordings, start, inward, ColorToken::Danger)
+                self.remark(&wordings, start, end, ColorToken::Danger)
                     .filter(|_| is_free)
             })
     }
@@ -109,15 +107,16 @@ impl ChartPainter<'_> {
         }
     }
 
-    /// Writes the first wording that fits between `start` and the edge of the chart in `direction`.
+    /// Writes the first wording that fits between `start` and the x coordinate `end`.
     fn remark(
         &self,
         wordings: &[LocalizedMsg],
         start: Point,
-        direction: f64,
+        end: f64,
         color: ColorToken,
     ) -> Option<Shape> {
-        let width = (self.places.limit(direction) - start.x).abs() - GAP;
+        let direction = (end - start.x).signum();
+        let width = (end - start.x).abs() - GAP;
         let center = start + point(direction * (GAP + width / 2.0), 0.0);
         let anchor = if direction > 0.0 {
             Anchor::Start

@@ -295,7 +295,7 @@ impl NodeMark {
 
     fn body(&self, name: Shape) -> Vec<Shape> {
         let r = self.form.half_height();
-        let width = (0.07 * r).clamp(1.2, 2.4);
+        let width = (0.07 * r).clamp(1.2, 1.9);
         let border = match self.fill {
             Fill::Empty => ColorToken::Muted,
             _ => ColorToken::Inactive,

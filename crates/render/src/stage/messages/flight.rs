@@ -30,6 +30,8 @@ const MAX_SEATING_SHARE: f64 = 0.25;
 const MAX_LIFT: f64 = 22.0;
 /// The distance that a vote keeps from the rim of the collector while it goes around it.
 const RIM_CLEARANCE: f64 = 15.0;
+/// How far above the border of a hexagon a vote passes.
+const BORDER_CLEARANCE: f64 = 3.0;
 const ARC_STEPS: u8 = 10;
 
 /// A message with its path and its position.
@@ -127,10 +129,17 @@ impl Flight<'_> {
     }
 
     /// Returns the way from the end of the path to a seat. On a ring, it first goes around the collector, and
-    /// beside the logs around the cells.
+    /// beside the logs around the cells. In a flowchart, it follows the border of the count, clear of the words.
     fn way_to_seat(&self, layout: &StageLayout, seat: Rect) -> Route {
         let end = seat.center() - point(0.0, HOVER_HEIGHT);
         let mut points = vec![self.path.end()];
+        let chart = layout.flow.as_ref().zip(self.message.to.node());
+        if let Some(chart) = chart.and_then(|(flow, node)| flow.chart_of(node)) {
+            let [_, left, right, ..] = chart.count_corners();
+            let x = self.path.end().x.clamp(left.x, right.x);
+            let descent = end.x + (x - end.x).clamp(-HOVER_HEIGHT, HOVER_HEIGHT);
+            points.extend([x, descent].map(|x| point(x, left.y - BORDER_CLEARANCE)));
+        }
         let collector = self.message.to.node().and_then(|node| layout.node(node));
         if let Some(disc) = collector.filter(|_| layout.arrangement == Arrangement::Ring) {
             let angle = |p: Point| libm::atan2(p.y - disc.center.y, p.x - disc.center.x);
