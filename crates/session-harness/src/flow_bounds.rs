@@ -116,11 +116,12 @@ fn text_problems(group: &ShapeGroup) -> Vec<String> {
     );
     let is_node = group.kind == GroupKind::Body
         && matches!(group.owner, GroupOwner::Endpoint(Endpoint::Node(_)));
-    let is_count = matches!(
-        group.kind,
-        GroupKind::EmptyCount | GroupKind::Tally | GroupKind::Quorum
-    );
-    if is_count && texts.len() != 2 {
+    let is_complete = match group.kind {
+        GroupKind::EmptyCount => !texts.is_empty(),
+        GroupKind::Tally | GroupKind::Quorum => texts.len() >= 2,
+        _ => true,
+    };
+    if !is_complete {
         problems.push(format!(
             "the count lacks its numbers or its result: {:?}",
             texts.first().map(|(text, _)| text)

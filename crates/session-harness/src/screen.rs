@@ -132,7 +132,10 @@ fn stage(session: &Session, area: DrawingArea, has_unused_clients: bool) -> Vec<
             (GroupKind::Steps | GroupKind::Seats, _) => {}
             (GroupKind::Collector, _) => collectors.push(text),
             (GroupKind::EmptyCount | GroupKind::Tally | GroupKind::Quorum, _) => {
-                counts.push(format!("{} ⇒ {last}", others.join(", ")));
+                counts.push(match others {
+                    [] => text,
+                    _ => format!("{} ⇒ {last}", others.join(", ")),
+                });
             }
             (_, GroupOwner::Endpoint(Endpoint::Client(client))) => {
                 clients.push(match layout.client_buttons_px(client) {

@@ -4,18 +4,22 @@
 use crate::geometry::{Point, Rect, point};
 
 const HEADING_HEIGHT: f64 = 19.0;
-/// The shares of the height below the heading that the seats and the result take. The detail has the rest.
-const SEATS_SHARE: f64 = 0.52;
-const RESULT_SHARE: f64 = 0.28;
-const MIN_DETAIL_HEIGHT: f64 = 15.0;
-/// The height of the result and the detail together, if there are no seats.
-const MAX_WORDS_HEIGHT: f64 = 50.0;
-/// The height of the threshold's label above a single row.
-const LABEL_HEIGHT: f64 = 16.0;
-/// The lowest row of seats that has that label above it. A lower one has it beside.
-const MIN_LABELED_ROW_HEIGHT: f64 = 28.0;
-/// The width of a label beside one of two rows, and beside a single row.
-const SIDE_LABEL_WIDTHS: (f64, f64) = (54.0, 78.0);
+/// The heights of no, one and two rows of seats, of the detail's own line, and of the result. They shrink
+/// alike in a lower count.
+const SEATS_HEIGHTS: [f64; 3] = [0.0, 40.0, 56.0];
+const DETAIL_HEIGHT: f64 = 21.0;
+const RESULT_HEIGHT: f64 = 30.0;
+/// The least room for the words on either side of the seats, and their share of the width if that is more.
+const MIN_INLINE_MARGIN: f64 = 88.0;
+const INLINE_MARGIN_SHARE: f64 = 0.2;
+/// The room for a label on either side of two rows, if the detail has its own line.
+const WRAPPED_MARGIN: f64 = 56.0;
+/// More seats than this do not make a count wider.
+const MAX_ROOMY_SEATS: usize = 12;
+/// Words stand beside the seats only if that leaves each seat this much room.
+const MIN_INLINE_PITCH: f64 = 27.0;
+/// The preferred room for the words on either side of the seats.
+const PREFERRED_MARGIN: f64 = 116.0;
 /// The margin of the plate on which the seats keep their colors, whatever lies behind the count.
 const PLATE_PADDING: f64 = 3.0;
 const SEAT_GAP: f64 = 5.0;
@@ -25,23 +29,22 @@ const MAX_PITCH: f64 = 38.0;
 const MIN_ROUND_PITCH: f64 = 13.0;
 const MAX_BAR_HEIGHT: f64 = 20.0;
 
-/// The parts of a count, from top to bottom.
+/// The parts of a count. It has two rows: the seats between the detail and the threshold, and the result.
+/// Where that is too wide, the detail and the threshold wrap into a line below the seats.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct CountAreas {
     pub heading: Option<Rect>,
-    seats: Rect,
-    pub result: Rect,
-    pub detail: Rect,
+    body: Rect,
+    is_wrapped: bool,
 }
 
-/// The parts of one row of seats.
+/// The parts below the heading, from top to bottom.
 #[derive(Clone, Copy)]
-pub struct RowAreas {
-    pub seats: Rect,
-    /// The place of the threshold's label, unless that is beside the seats.
-    pub above: Option<Rect>,
-    /// The room for a label on either side of the seats.
-    pub margin: f64,
+pub(crate) struct CountLines {
+    seats: Rect,
+    /// `None` if the detail stands beside the seats.
+    pub detail: Option<Rect>,
+    pub result: Rect,
 }
 
 /// The places of the seats in one row.
@@ -54,81 +57,75 @@ pub struct SeatPlaces {
 }
 
 impl CountAreas {
+    /// Returns the areas of a count on a card. It wraps, so that a line can lead to its seats.
     pub fn with_heading(bounds: Rect) -> CountAreas {
-        let (heading, rest) = bounds.split_top(HEADING_HEIGHT);
+        let (heading, body) = bounds.split_top(HEADING_HEIGHT);
         CountAreas {
             heading: Some(heading),
-            ..CountAreas::new(rest)
+            body,
+            is_wrapped: true,
         }
     }
 
-    pub fn new(bounds: Rect) -> CountAreas {
-        let (seats, words) = bounds.split_top(SEATS_SHARE * bounds.h);
-        let result_height = (RESULT_SHARE * bounds.h).min(words.h - MIN_DETAIL_HEIGHT);
-        let (result, detail) = words.split_top(result_height);
+    /// Returns the areas of a count without a heading, for this number of `voters`.
+    pub(crate) fn new(body: Rect, voters: usize) -> CountAreas {
+        let seats = MIN_INLINE_PITCH * voters.min(MAX_ROOMY_SEATS) as f64;
         CountAreas {
             heading: None,
-            seats,
-            result,
-            detail,
+            body,
+            is_wrapped: body.w < seats + 2.0 * MIN_INLINE_MARGIN,
         }
     }
 
-    pub fn without_seats(bounds: Rect) -> CountAreas {
-        let words = Rect::from_center(bounds.center(), bounds.w, bounds.h.min(MAX_WORDS_HEIGHT));
-        let (result, detail) = words.split_top(0.58 * words.h);
-        CountAreas {
-            heading: None,
-            seats: Rect { h: 0.0, ..words },
-            result,
-            detail,
-        }
+    /// Returns the width at which the seats of the `voters` and the words beside them have their full size.
+    pub(crate) fn preferred_width(voters: usize) -> f64 {
+        MAX_PITCH * voters.min(MAX_ROOMY_SEATS) as f64 + 2.0 * PREFERRED_MARGIN
     }
 
-    /// Returns the areas of the row at `index`, of `rows` in all.
-    pub fn row(self, index: usize, rows: usize) -> RowAreas {
-        let area = self.seats;
-        if rows == 1 && area.h >= LABEL_HEIGHT + MIN_LABELED_ROW_HEIGHT {
-            let (above, seats) = area.split_top(LABEL_HEIGHT);
-            return RowAreas {
-                seats,
-                above: Some(above),
-                margin: 0.0,
-            };
-        }
-        let (narrow, wide) = SIDE_LABEL_WIDTHS;
-        let h = area.h / rows as f64;
-        let y = area.y + index as f64 * h;
-        // A single row has no name on its left.
-        let (margin, left) = if rows == 1 {
-            (wide, (0.4 * area.w - wide).clamp(0.0, wide))
-        } else {
-            (narrow, narrow)
-        };
-        let seats = Rect {
-            x: area.x + left,
-            y,
-            w: area.w - left - margin,
-            h,
-        };
-        RowAreas {
+    pub(crate) fn body(self) -> Rect {
+        self.body
+    }
+
+    /// Divides a count that has this number of `rows` of seats.
+    pub(crate) fn lines(self, rows: usize) -> CountLines {
+        let has_line = self.is_wrapped || rows == 0;
+        let seats = SEATS_HEIGHTS[rows.min(2)];
+        let detail = if has_line { DETAIL_HEIGHT } else { 0.0 };
+        let height = seats + detail + RESULT_HEIGHT;
+        let scale = (self.body.h / height).min(1.0);
+        let all = Rect::from_center(self.body.center(), self.body.w, scale * height);
+        let (seats, words) = all.split_top(scale * seats);
+        let (detail, result) = words.split_top(scale * detail);
+        CountLines {
             seats,
-            above: None,
-            margin,
+            detail: has_line.then_some(detail),
+            result,
         }
     }
 
     /// Returns the places of `count` seats in the row at `index`, of `rows` in all.
     pub(crate) fn seats(self, index: usize, rows: usize, count: usize) -> SeatPlaces {
-        SeatPlaces::new(self.row(index, rows).seats, count)
+        let area = self.lines(rows).seats;
+        let h = area.h / rows as f64;
+        let center = point(area.center().x, area.y + (index as f64 + 0.5) * h);
+        let w = area.w - 2.0 * self.margin(rows);
+        SeatPlaces::new(Rect::from_center(center, w, h), count)
     }
 
     /// Returns the box of the seats with any labels beside them. `count` seats are in the last of the `rows`.
     pub(crate) fn seats_bounds(self, rows: usize, count: usize) -> Rect {
-        let last = rows.saturating_sub(1);
-        let plate = self.seats(last, rows.max(1), count).plate();
-        let margin = self.row(last, rows.max(1)).margin;
-        Rect::from_center(plate.center(), plate.w + 2.0 * margin, plate.h)
+        let rows = rows.max(1);
+        let plate = self.seats(rows - 1, rows, count).plate();
+        Rect::from_center(plate.center(), plate.w + 2.0 * self.margin(rows), plate.h)
+    }
+
+    /// Returns the room that the seats leave on either side.
+    pub(crate) fn margin(self, rows: usize) -> f64 {
+        match (self.is_wrapped, rows) {
+            (false, _) => (INLINE_MARGIN_SHARE * self.body.w).max(MIN_INLINE_MARGIN),
+            (true, 0 | 1) => 0.0,
+            (true, _) => WRAPPED_MARGIN,
+        }
     }
 }
 

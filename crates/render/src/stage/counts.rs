@@ -76,6 +76,7 @@ fn seat_row(row: count::SeatRow, lang: Lang) -> SeatRow {
     });
     SeatRow {
         name: row.name.map_or("", |name| t(lang, name)).to_owned(),
+        votes: row.votes.map_or_else(String::new, |it| render(&it, lang)),
         seats: seats.collect(),
         threshold: row
             .threshold

@@ -49,6 +49,8 @@ pub struct Count {
     pub pair_index: Option<usize>,
     /// Whether the count is only there to explain the other count of the pair.
     pub is_background: bool,
+    /// Whether other nodes count votes for the same slot, so that the count has to say whose it is.
+    names_collector: bool,
     /// Whether a later count on the same side has taken over the colors of the nodes.
     pub(crate) is_superseded: bool,
     /// The time at which the last vote was counted, or the count last changed in another way.
@@ -115,10 +117,15 @@ pub(crate) fn counts(
             && own
                 .iter()
                 .any(|later| later.side == attempt.side && supersedes(later, attempt));
+        // The heading of a candidate's count names the candidate anyway.
+        let has_rival = pair_index.is_some()
+            && pair.is_some_and(QuorumPair::is_contest)
+            && attempt.tally.subject.command().is_some();
         Count {
             hue: Hue::of(attempt, pair, pair_index),
             pair_index,
             is_background,
+            names_collector: has_rival || counting == Counting::EveryNode,
             is_superseded,
             changed_at: run
                 .trace()
@@ -214,31 +221,34 @@ impl Count {
         !self.is_superseded && (self.pair_index.is_some() || !self.attempt.is_moot())
     }
 
-    /// Says what the collector has received, such as "Node 1 got 3 of 5 votes".
-    pub fn summary(&self) -> Wordings {
+    /// Says what the collector has received, such as "3 of 5 votes".
+    pub fn votes(&self) -> Wordings {
         let tally = &self.attempt.tally;
         let short = tally.count_label();
         if let Some((sentence, nodes)) = tally.formed_quorum().zip(tally.closest_quorum()) {
             return vec![sentence, msg!("flow.count.quorum", nodes = nodes), short];
         }
-        let long = match tally.requirement {
-            Requirement::Joint { .. } => short.clone(),
-            _ => describe_votes(tally),
-        };
-        let with_node = |count: LocalizedMsg| {
-            let node = tally.collector;
+        match tally.requirement {
+            Requirement::Joint { .. } => vec![short],
+            _ => vec![describe_votes(tally), short],
+        }
+    }
+
+    /// Returns the [votes](Self::votes), with the collector if several nodes count: "Node 1 got 3 of 5 votes".
+    pub fn summary(&self) -> Wordings {
+        let (tally, votes) = (&self.attempt.tally, self.votes());
+        if !self.names_collector || tally.formed_quorum().is_some() {
+            return votes;
+        }
+        let with_node = |count: &LocalizedMsg| {
+            let (node, count) = (tally.collector, count.clone());
             if self.attempt.is_finished() {
                 msg!("flow.count.got", node = node, count = count)
             } else {
                 msg!("flow.count.has", node = node, count = count)
             }
         };
-        vec![
-            with_node(long.clone()),
-            with_node(short.clone()),
-            long,
-            short,
-        ]
+        votes.iter().map(with_node).chain(votes.clone()).collect()
     }
 }
 

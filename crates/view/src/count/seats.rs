@@ -11,12 +11,15 @@ use super::{Count, Hue, Vote};
 use crate::ClusterView;
 use crate::node_look::is_ballot;
 use crate::outcome::Attempt;
+use crate::wording::votes::describe_votes;
 
 /// The seats that count toward one threshold.
 #[derive(Clone, PartialEq, Debug)]
 pub struct SeatRow {
     /// Tells the row apart from a second one.
     pub name: Option<TextKey>,
+    /// The votes in one of two rows, such as "2 of 3 promises".
+    pub votes: Option<LocalizedMsg>,
     pub seats: Vec<Seat>,
     pub hue: Hue,
     /// The number of votes that a quorum takes, with a label such as "needs 3".
@@ -57,13 +60,14 @@ impl Count {
         let attempt = &self.attempt;
         let tally = &attempt.tally;
         let late = self.late_voters();
-        let row = |name, group| {
+        let row = |name, votes, group| {
             let seat = |voter| Seat {
                 state: self.seat_state(voter, cluster),
                 ..empty_seat(attempt, voter)
             };
             SeatRow {
                 name,
+                votes,
                 seats: Vec::from_iter(seating(attempt, group, &late).into_iter().map(seat)),
                 hue: self.hue,
                 threshold: threshold(attempt, group, cluster),
@@ -73,16 +77,20 @@ impl Count {
         match (&tally.counts()[..], attempt.promises.as_deref()) {
             ([first, second], _) => {
                 let [first_name, second_name] = group_names(&tally.requirement);
+                let mut votes = tally.count_labels().into_iter();
                 vec![
-                    row(Some(first_name), *first),
-                    row(Some(second_name), *second),
+                    row(Some(first_name), votes.next(), *first),
+                    row(Some(second_name), votes.next(), *second),
                 ]
             }
-            (_, Some(promises)) if tally.quorum_sets().is_none() => vec![
-                promise_row(promises, cluster),
-                row(Some(key!("stage.row.accept")), tally.count()),
-            ],
-            _ => vec![row(None, tally.count())],
+            (_, Some(promises)) if tally.quorum_sets().is_none() => {
+                let (name, votes) = (key!("stage.row.accept"), describe_votes(tally));
+                vec![
+                    promise_row(promises, cluster),
+                    row(Some(name), Some(votes), tally.count()),
+                ]
+            }
+            _ => vec![row(None, None, tally.count())],
         }
     }
 
@@ -136,6 +144,7 @@ fn promise_row(promises: &Attempt, cluster: &ClusterView) -> SeatRow {
     let voters = seating(promises, tally.count(), &[]);
     SeatRow {
         name: Some(key!("stage.row.promise")),
+        votes: Some(describe_votes(tally)),
         seats: voters.into_iter().map(seat).collect(),
         hue: Hue::Inquiry,
         threshold: threshold(promises, tally.count(), cluster),

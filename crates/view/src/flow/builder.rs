@@ -42,7 +42,7 @@ impl<'a> ChartBuilder<'a> {
     }
 
     pub(super) fn build(&self) -> Chart {
-        let count = self.count();
+        let result = self.result();
         Chart {
             is_at_rest: self.content.is_none(),
             request: self.request().map(|request| self.request_edges(request)),
@@ -59,8 +59,8 @@ impl<'a> ChartBuilder<'a> {
                 .map(|node| self.voter(self.node(node)))
                 .collect(),
             cut_off: self.cut_off().len(),
-            result: self.result(&count),
-            count,
+            count: self.count(&result),
+            result,
             steps: self.steps(),
         }
     }
@@ -229,15 +229,9 @@ impl<'a> ChartBuilder<'a> {
             (_, None) => Vec::new(),
         };
         let mut title = Vec::from_iter(with_role);
-        if let Some(scope) = self.collector_scope().filter(|_| !title.is_empty()) {
-            if detail.is_empty() {
-                detail.push(scope);
-            } else {
-                title.insert(
-                    0,
-                    msg!("flow.role.scoped", role = role, scope = scope, node = id),
-                );
-            }
+        // At rest, the role of a node that has only been chosen for a request would look like leadership.
+        if !has_leader && self.content.is_none() && !title.is_empty() && detail.is_empty() {
+            detail.push(msg!("flow.role.next_request"));
         }
         // Without this, a node that has no role would seem to have taken over from the leader.
         if title.is_empty() && self.vote().is_some() && self.flow.counting == Counting::EveryNode {
@@ -258,18 +252,6 @@ impl<'a> ChartBuilder<'a> {
         let own = self.request()?.outcome.id;
         let is_adopted = tally.request.is_some_and(|id| id != own);
         tally.subject.command().filter(|_| is_adopted)
-    }
-
-    /// Says for how long the collector has its role, which would otherwise look like leadership.
-    fn collector_scope(&self) -> Option<LocalizedMsg> {
-        match &self.content {
-            _ if self.cluster.has_leader => None,
-            Some(attempt) => attempt
-                .request
-                .as_ref()
-                .map(|_| msg!("flow.role.this_request")),
-            None => Some(msg!("flow.role.next_request")),
-        }
     }
 
     /// Returns whether the client has timed out, and its last redirect or busy reply came from `node`.

@@ -25,7 +25,7 @@ pub struct Chart {
     /// The number of voters that are on other sides.
     pub cut_off: u8,
     pub count: CountBox,
-    /// What the count amounts to, which also gives it its color.
+    /// What the count amounts to, which also gives it its color. It has no text while the count only asks its question.
     pub result: ResultText,
     /// One entry for each of [`FlowView::steps`](super::FlowView::steps).
     pub steps: Vec<StepState>,
@@ -54,7 +54,7 @@ pub struct Collector {
     /// `None` while there is no leader, or if any node can take the next request.
     pub node: Option<NodeId>,
     pub title: Wordings,
-    /// The second line: the rounds of the attempt, the term, or a crash.
+    /// The rounds of the attempt, the term, or a crash.
     pub detail: Wordings,
     /// The protocol needs a leader, and this side has none.
     pub is_vacant: bool,

@@ -1,6 +1,5 @@
 //! The last row of a chart: the count and its result.
 
-use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::Command;
 use quorate_protocol_api::view_model::Counting;
@@ -13,12 +12,15 @@ use crate::Layer;
 use crate::wording::{ResultText, Tone};
 
 impl ChartBuilder<'_> {
-    pub(super) fn count(&self) -> CountBox {
+    pub(super) fn count(&self, result: &ResultText) -> CountBox {
         let is_one_of_many = self.flow.counting == Counting::EveryNode;
         if self.is_count_held_back() {
             let voters = self.cluster.nodes.iter().filter(|node| may_vote(node));
             return CountBox {
-                text: vec![msg!("legend.count")],
+                text: vec![
+                    msg!("flow.count.held_back"),
+                    msg!("flow.count.held_back.short"),
+                ],
                 seats: Seats::Empty {
                     required: None,
                     total: voters.count() as u8,
@@ -54,16 +56,19 @@ impl ChartBuilder<'_> {
             self.flow.write_threshold.as_ref()
         };
         let (text, seats) = match threshold.filter(|it| usize::from(it.voters) <= replicas) {
+            // Nothing is being counted, and nothing is wrong.
+            _ if self.content.is_none() && result.tone == Tone::Decided => {
+                (Vec::new(), Seats::None)
+            }
             _ if is_byzantine && self.content.is_some() => {
                 (vec![msg!("flow.count.hidden")], Seats::None)
             }
-            _ if is_over => (
-                vec![msg!("flow.count.none"), msg!("flow.count.none.short")],
-                Seats::None,
-            ),
+            _ if is_over => (vec![msg!("flow.count.none")], Seats::None),
             _ if self.is_without_vote() => (vec![msg!("flow.count.none_yet")], Seats::None),
             _ if self.flow.counting == Counting::Replies => (vec![msg!("tally.call")], Seats::None),
-            Some(threshold) => threshold.question(),
+            Some(threshold) if result.text.is_empty() => threshold.question(),
+            // Empty seats would seem to be the votes that have led to the result.
+            Some(threshold) => (threshold.question().0, Seats::None),
             None if is_read && self.cluster.has_leader => {
                 (vec![msg!("flow.count.none_yet")], Seats::None)
             }
@@ -80,44 +85,27 @@ impl ChartBuilder<'_> {
         self.cluster.hidden_layers.holds_back(Layer::Counts)
     }
 
-    pub(super) fn result(&self, count: &CountBox) -> ResultText {
+    pub(super) fn result(&self) -> ResultText {
         let vocabulary = &self.cluster.vocabulary;
         let open = |text| ResultText {
-            text: vec![text],
+            text,
             tone: Tone::Open,
         };
         match (self.tally(), self.request()) {
-            _ if self.is_count_held_back() => open(msg!("flow.count.held_back")),
+            _ if self.is_count_held_back() => open(Vec::new()),
             (Some(attempt), _) => attempt.result(vocabulary),
             (None, Some(request)) => match request.outcome.uncounted_result(vocabulary) {
                 Some(result) => result,
-                None if request.outcome.is_awaited => open(msg!("flow.result.none_yet")),
-                None => open(msg!("flow.result.none")),
+                None if request.outcome.is_awaited => open(Vec::new()),
+                None => open(vec![msg!("flow.result.none")]),
             },
             (None, None) => match self.scene().shown_condition() {
                 Some(condition) => ResultText {
                     text: condition.wordings(vocabulary.leader),
                     tone: condition.severity().into(),
                 },
-                None => open(self.before_votes(count)),
+                None => open(Vec::new()),
             },
-        }
-    }
-
-    /// Says whose count the empty seats belong to, which would otherwise look like one more machine.
-    fn before_votes(&self, count: &CountBox) -> LocalizedMsg {
-        match (&count.seats, self.collector_node()) {
-            (Seats::Empty { .. }, Some(node)) => msg!("flow.result.counted_by", node = node),
-            (Seats::Empty { .. }, None) if count.is_one_of_many => {
-                msg!("flow.result.counted_by.all")
-            }
-            (Seats::Empty { .. }, None) if !self.cluster.has_leader => {
-                msg!(
-                    "flow.result.counted_by.role",
-                    role = self.cluster.vocabulary.leader
-                )
-            }
-            _ => msg!("flow.result.none_yet"),
         }
     }
 }

@@ -22,9 +22,9 @@ use rows::Rows;
 const VERTICAL_MARGIN: f64 = 7.0;
 /// The space between a chart and the edge of the stage or the center line of a crack.
 const SIDE_MARGIN: f64 = 9.0;
-/// The widths of the collector and of the count, unless many edges need more or the chart has less.
+/// The widths of the collector and of the count, unless many edges or seats need more or the chart has less.
 const COLLECTOR_WIDTH: f64 = 270.0;
-const COUNT_WIDTH: f64 = 420.0;
+const COUNT_WIDTH: f64 = 450.0;
 /// The width that each edge adds to those boxes.
 const PORT_WIDTH: f64 = 46.0;
 /// The least space on either side of the collector, for the edges that leave it there.
@@ -32,8 +32,8 @@ const COLLECTOR_MARGIN: f64 = 22.0;
 /// The width of a hexagon's tips: relative to its own, and at most.
 const TIP_RATIO: f64 = 0.055;
 const MAX_TIP_WIDTH: f64 = 24.0;
-/// The space between a hexagon's border and its count.
-const COUNT_PADDING: f64 = 4.0;
+/// The least space between a hexagon's border and its count.
+const COUNT_PADDING: f64 = 3.0;
 /// With this much room for each diamond, the chart is centered on the stage despite its steps.
 const ROOMY_CELL_WIDTH: f64 = 140.0;
 const MIN_WIDTH_FOR_MARGINS: f64 = 290.0;
@@ -85,6 +85,8 @@ pub struct ChartLayout {
     /// Present if the diamonds do not fit into one row.
     pub frame: Option<Rect>,
     pub count: Rect,
+    /// The number of nodes on all sides, each of which may have a seat.
+    cluster_size: usize,
     /// The area of the whole chart.
     pub(crate) bounds: Rect,
     /// The row of the diamonds, or their frame.
@@ -136,15 +138,11 @@ impl ChartLayout {
 
     /// Returns the parts of the count within its hexagon. The seats are at the top, so that a vote crosses
     /// no words.
-    pub(crate) fn count_areas(&self, has_seats: bool) -> CountAreas {
+    pub(crate) fn count_areas(&self) -> CountAreas {
         let [_, left, right, ..] = self.count_corners();
         let h = self.count.h - 2.0 * COUNT_PADDING;
         let inner = Rect::from_center(self.count.center(), right.x - left.x, h);
-        if has_seats {
-            CountAreas::new(inner)
-        } else {
-            CountAreas::without_seats(inner)
-        }
+        CountAreas::new(inner, self.cluster_size)
     }
 }
 
@@ -215,6 +213,8 @@ impl StageLayout {
                 0.0
             };
             let collector_width = COLLECTOR_WIDTH.max(ports_width);
+            let seats_width = CountAreas::preferred_width(self.nodes.len()) + 2.0 * MAX_TIP_WIDTH;
+            let count_width = COUNT_WIDTH.max(ports_width).max(seats_width);
             let chart = ChartLayout {
                 side,
                 nodes,
@@ -225,10 +225,8 @@ impl StageLayout {
                     collector_width.min(area.w - 2.0 * COLLECTOR_MARGIN),
                 ),
                 frame: None,
-                count: narrowed(
-                    rows.count,
-                    COUNT_WIDTH.max(ports_width).min(roomy_width(area.w)),
-                ),
+                count: narrowed(rows.count, count_width.min(roomy_width(area.w))),
+                cluster_size: self.nodes.len(),
                 bounds: area,
                 voters: rows.voters,
                 reach: 0.0,

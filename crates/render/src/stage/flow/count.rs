@@ -1,7 +1,5 @@
 //! Draws the hexagon in which the collector counts.
 
-use quorate_core::i18n::render;
-use quorate_core::msg;
 use quorate_view::flow::Seats;
 use quorate_view::wording::Tone;
 
@@ -25,8 +23,14 @@ impl ChartPainter<'_> {
         // The grid itself shows which nodes have voted.
         if cluster.grid_width.is_some() {
             mark.rows.clear();
-            mark.detail = capitalized(&chart.count.text, self.lang);
-            mark.result = capitalized(&chart.result.text, self.lang);
+        }
+        if let Some(count) = count {
+            // The box above names the collector.
+            mark.detail = if mark.rows.is_empty() {
+                capitalized(&chart.count.text, self.lang)
+            } else {
+                capitalized(&count.votes(), self.lang)
+            };
         }
         mark.backdrop = Some(fill);
         let paint = match fill {
@@ -43,38 +47,31 @@ impl ChartPainter<'_> {
             }
             _ => fill.paint(ColorToken::Inactive, BORDER_WIDTH),
         };
-        let areas = self.places.count_areas(!mark.rows.is_empty());
+        let areas = self.places.count_areas();
         let [mut seats, words] = counts::groups(&mark, areas, count);
         let hexagon = Outline::Polygon(self.places.count_corners().to_vec());
         seats.shapes.insert(0, Shape::Path(hexagon, paint));
         [seats, words]
     }
 
-    /// Returns the mark of a chart in which nobody has counted. While its seats wait for votes, or there is no
-    /// request, the question that the count will answer is its headline.
+    /// Returns the mark of a chart in which nobody has counted. Until there is a result, the question that the
+    /// count will answer takes its place.
     fn empty_mark(&self, fill: Fill) -> CountMark {
         let chart = &self.chart;
         let row = match chart.count.seats {
             Seats::Empty { required, total } => Some(SeatRow {
                 seats: vec![Seat::new("", Fill::Empty); total.into()],
-                threshold: required.map(|count| {
-                    let seats = msg!("flow.needed.other", count = count);
-                    (
-                        count,
-                        render(&msg!("stage.needs", count = seats), self.lang),
-                    )
-                }),
+                threshold: required.map(|count| (count, String::new())),
                 ..SeatRow::default()
             }),
             Seats::None | Seats::Counted(_) => None,
         };
         let question = capitalized(&chart.count.text, self.lang);
         let answer = capitalized(&chart.result.text, self.lang);
-        let (result, detail, color) = match chart.result.tone {
-            Tone::Open if row.is_some() || chart.request.is_none() => {
-                (question, answer, ColorToken::Foreground)
-            }
-            _ => (answer, question, fill.color()),
+        let (result, detail, color) = if answer.is_empty() {
+            (question, Vec::new(), ColorToken::Foreground)
+        } else {
+            (answer, question, fill.color())
         };
         CountMark {
             heading: Vec::new(),

@@ -1,11 +1,12 @@
-//! A count: one round seat per vote with a tick at the threshold, its result, and a line of detail.
+//! A count: one round seat per vote with a tick at the threshold, what it has and needs, and its result.
 
 use std::iter::repeat_n;
+use std::slice::from_ref;
 
 use super::{Fill, HATCH_PAINT, centered_text, hatch_circle, hatch_rect, styled_text};
 use crate::geometry::outline::Outline;
 use crate::geometry::{Point, Rect, point};
-use crate::layout::count::{CountAreas, RowAreas, SeatPlaces};
+use crate::layout::count::{CountAreas, SeatPlaces};
 use crate::picture::{Anchor, ColorToken, Paint, Shape, TextStyle};
 use crate::text_metrics::{MIN_FONT_SIZE, first_fitting, text_width};
 
@@ -13,8 +14,13 @@ const HEADING_SIZE: f64 = 16.0;
 const RESULT_SIZE: f64 = 23.0;
 /// A result that would be smaller than this gives way to a shorter wording.
 const MIN_RESULT_SIZE: f64 = 17.0;
-const DETAIL_SIZE: f64 = 15.0;
-const LABEL_SIZE: f64 = 14.0;
+const DETAIL_SIZE: f64 = 16.0;
+/// The same for the detail on its own line, and beside the seats.
+const MIN_DETAIL_SIZE: f64 = 14.0;
+const MIN_LABEL_SIZE: f64 = 13.0;
+/// The space between the seats and the words beside them: relative to the room there, and at most.
+const LABEL_GAP_SHARE: f64 = 0.07;
+const MAX_LABEL_GAP: f64 = 11.0;
 /// The width of the halo that keeps the words legible above a link.
 const HALO: f64 = 4.0;
 
@@ -42,6 +48,8 @@ pub enum SeatSign {
 pub struct SeatRow {
     /// Tells the row apart from a second one.
     pub name: String,
+    /// The votes of one of two rows, such as "2 of 3 promises", which replace its name if there is room.
+    pub votes: String,
     pub seats: Vec<Seat>,
     /// The number of votes before the tick, and its label, such as "needs 4".
     pub threshold: Option<(u8, String)>,
@@ -54,6 +62,7 @@ pub struct CountMark {
     /// At most two rows.
     pub rows: Vec<SeatRow>,
     pub result: Vec<String>,
+    /// What has been counted, such as "3 of 5 votes".
     pub detail: Vec<String>,
     /// The color of the heading, the result and the border of the seats.
     pub color: ColorToken,
@@ -77,11 +86,29 @@ impl CountMark {
         [self.seats(areas), self.words(areas)].concat()
     }
 
-    /// Returns the rows of seats with their labels.
+    /// Returns the rows of seats, with the labels beside them that are not among the [words](Self::words).
     pub fn seats(&self, areas: CountAreas) -> Vec<Shape> {
-        let rows = self.rows.iter().enumerate();
-        rows.flat_map(|(index, row)| self.row(row, areas.row(index, self.rows.len())))
-            .collect()
+        let is_wrapped = areas.lines(self.rows.len()).detail.is_some();
+        let mut shapes = Vec::new();
+        for (row, places) in self.placed_rows(areas) {
+            let outline = Outline::Rect(places.plate(), places.plate_radius());
+            let paint = match self.backdrop {
+                Some(_) => Paint::fill(ColorToken::Panel),
+                None => Paint::fill(ColorToken::Panel).with_stroke(self.color, 2.0),
+            };
+            shapes.push(Shape::Path(outline, paint));
+            shapes.extend(seat_shapes(row, places));
+            if is_wrapped && self.rows.len() == 1 {
+                continue;
+            }
+            if is_wrapped {
+                shapes.extend(self.label(from_ref(&row.name), areas, places, Anchor::End));
+            }
+            if let Some((_, needs)) = &row.threshold {
+                shapes.extend(self.label(from_ref(needs), areas, places, Anchor::Start));
+            }
+        }
+        shapes
     }
 
     /// Returns the heading, the detail and the result, in this order.
@@ -89,33 +116,91 @@ impl CountMark {
         let line = |wordings: &[String], area: Rect, style: TextStyle| {
             let size = style.size.min(area.h - 2.0).max(MIN_FONT_SIZE);
             let (text, size) = first_fitting(wordings.to_vec(), size, area.w)?;
-            Some(styled_text(
-                area.center(),
-                &text,
-                TextStyle { size, ..style },
-            ))
+            let style = TextStyle { size, ..style };
+            Some(styled_text(area.center(), &text, style))
         };
         let colored = |size| self.style(size, self.color).bold();
+        let lines = areas.lines(self.rows.len());
+        let heading = areas.heading;
+        let heading = heading.and_then(|area| line(&self.heading, area, colored(HEADING_SIZE)));
+        let mut shapes = Vec::from_iter(heading);
+        if let Some(area) = lines.detail {
+            let wordings = self.wrapped_detail();
+            let wordings = &wordings[first_legible(&wordings, MIN_DETAIL_SIZE, area.w)..];
+            let style = self.style(DETAIL_SIZE, ColorToken::Foreground);
+            shapes.extend(line(wordings, area, style));
+        } else {
+            shapes.extend(self.inline_detail(areas));
+        }
         let result = &self.result[self.result_index(areas)..];
-        let lines = [
-            areas
-                .heading
-                .and_then(|area| line(&self.heading, area, colored(HEADING_SIZE))),
-            line(
-                &self.detail,
-                areas.detail,
-                self.style(DETAIL_SIZE, ColorToken::Foreground),
-            ),
-            line(result, areas.result, colored(RESULT_SIZE)),
-        ];
-        lines.into_iter().flatten().collect()
+        let is_alone = self.rows.is_empty() && self.detail.is_empty();
+        let area = if is_alone { areas.body() } else { lines.result };
+        shapes.extend(line(result, area, colored(RESULT_SIZE)));
+        shapes
     }
 
     /// Returns the index of the longest wording of the result that is large enough to stand out.
     pub fn result_index(&self, areas: CountAreas) -> usize {
-        let fits = |text: &String| text_width(text, MIN_RESULT_SIZE) <= areas.result.w;
-        let last = self.result.len().saturating_sub(1);
-        self.result.iter().position(fits).unwrap_or(last)
+        first_legible(&self.result, MIN_RESULT_SIZE, areas.body().w)
+    }
+
+    fn placed_rows(&self, areas: CountAreas) -> impl Iterator<Item = (&SeatRow, SeatPlaces)> {
+        self.rows.iter().enumerate().map(move |(index, row)| {
+            let votes = row.seats.iter().map(|seat| usize::from(seat.weight)).sum();
+            (row, areas.seats(index, self.rows.len(), votes))
+        })
+    }
+
+    /// Returns the wordings of the line below the seats. A single row has its threshold there too.
+    fn wrapped_detail(&self) -> Vec<String> {
+        let needs = match &self.rows[..] {
+            [row] => row.threshold.as_ref().filter(|(_, it)| !it.is_empty()),
+            _ => None,
+        };
+        match needs {
+            None => self.detail.clone(),
+            Some((_, needs)) if self.detail.is_empty() => vec![needs.clone()],
+            Some((_, needs)) => {
+                let both = self.detail.iter().map(|it| format!("{it} · {needs}"));
+                both.chain(self.detail.last().cloned()).collect()
+            }
+        }
+    }
+
+    /// Writes the votes of each row on its left.
+    fn inline_detail(&self, areas: CountAreas) -> impl Iterator<Item = Shape> {
+        self.placed_rows(areas).filter_map(move |(row, places)| {
+            if self.rows.len() == 1 {
+                return self.label(&self.detail, areas, places, Anchor::End);
+            }
+            let wordings = [row.votes.clone(), row.name.clone()];
+            self.label(&wordings, areas, places, Anchor::End)
+        })
+    }
+
+    /// Writes beside a row of seats. The text has its `anchor` toward them.
+    fn label(
+        &self,
+        wordings: &[String],
+        areas: CountAreas,
+        places: SeatPlaces,
+        anchor: Anchor,
+    ) -> Option<Shape> {
+        let plate = places.plate();
+        let room = match areas.lines(self.rows.len()).detail {
+            // The line to the collector ends there.
+            Some(_) => areas.margin(self.rows.len()),
+            None => (areas.body().w - plate.w) / 2.0,
+        };
+        let gap = (LABEL_GAP_SHARE * room).min(MAX_LABEL_GAP);
+        let wordings = &wordings[first_legible(wordings, MIN_LABEL_SIZE, room - gap)..];
+        let wordings = wordings.iter().filter(|it| !it.is_empty()).cloned();
+        let size = DETAIL_SIZE.min(plate.h - 2.0).max(MIN_FONT_SIZE);
+        let (text, size) = first_fitting(wordings, size, room - gap)?;
+        let direction = if anchor == Anchor::End { -1.0 } else { 1.0 };
+        let position = plate.center() + point(direction * (plate.w / 2.0 + gap), 0.0);
+        let style = self.style(size, ColorToken::Foreground);
+        Some(styled_text(position, &text, TextStyle { anchor, ..style }))
     }
 
     fn style(&self, size: f64, color: ColorToken) -> TextStyle {
@@ -126,44 +211,13 @@ impl CountMark {
         };
         TextStyle::new(size, Anchor::Middle, color).halo(halo)
     }
+}
 
-    fn row(&self, row: &SeatRow, areas: RowAreas) -> Vec<Shape> {
-        let votes = row.seats.iter().map(|seat| usize::from(seat.weight)).sum();
-        let places = SeatPlaces::new(areas.seats, votes);
-        let plate = places.plate();
-        let outline = Outline::Rect(plate, places.plate_radius());
-        let paint = match self.backdrop {
-            Some(_) => Paint::fill(ColorToken::Panel),
-            None => Paint::fill(ColorToken::Panel).with_stroke(self.color, 2.0),
-        };
-        let mut shapes = vec![Shape::Path(outline, paint)];
-        shapes.extend(seat_shapes(row, places));
-        let mut label = |text: &str, center: Point, room: f64| {
-            let fitting = first_fitting([text.to_owned()], LABEL_SIZE, room);
-            shapes.extend(fitting.filter(|_| !text.is_empty()).map(|(text, size)| {
-                styled_text(
-                    center,
-                    &text,
-                    self.style(size, ColorToken::Foreground).bold(),
-                )
-            }));
-        };
-        let beside = |direction: f64| {
-            let reach = (plate.w + areas.margin) / 2.0 + 1.0;
-            plate.center() + point(direction * reach, 0.0)
-        };
-        label(&row.name, beside(-1.0), areas.margin - 2.0);
-        match (&row.threshold, areas.above) {
-            (Some((votes, text)), Some(above)) => {
-                let reach = ((above.w - text_width(text, LABEL_SIZE)) / 2.0).max(0.0);
-                let offset = (places.gap_after(*votes) - above.center().x).clamp(-reach, reach);
-                label(text, above.center() + point(offset, 0.0), above.w);
-            }
-            (Some((_, text)), None) => label(text, beside(1.0), areas.margin - 2.0),
-            (None, _) => {}
-        }
-        shapes
-    }
+/// Returns the index of the first wording that fits into `width` at `size`, or else that of the last.
+fn first_legible(wordings: &[String], size: f64, width: f64) -> usize {
+    let fits = |text: &String| text_width(text, size) <= width;
+    let last = wordings.len().saturating_sub(1);
+    wordings.iter().position(fits).unwrap_or(last)
 }
 
 /// Returns the seats of a row, and its tick. All seats that look alike are one shape, since there can be a

@@ -33,7 +33,7 @@ impl StageLayout {
         let charts = self.flow.iter().flat_map(|flow| &flow.charts);
         let charts = charts.map(|chart| Site {
             routing: &chart.routing,
-            areas: chart.count_areas(true),
+            areas: chart.count_areas(),
         });
         charts.chain(self.counts.iter().map(|place| Site {
             routing: &place.routing,
