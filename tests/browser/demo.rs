@@ -101,7 +101,7 @@ async fn majority_commits_minority_blocks_and_nodes_converge_on_the_ring() {
 
 /// Plays the demo with seven nodes.
 async fn play_partition_demo() {
-    let tallies = &["got 4 of 7 votes, x = 2 is committed", "got 3 of 7 votes"];
+    let tallies = &["4 of 7 votes", "x = 2 is committed", "3 of 7 votes"];
     grow_to_seven_nodes().await;
     write('A', 1, "ok").await;
 
@@ -196,7 +196,7 @@ async fn partition_and_both_verdicts_stay_in_view() {
         play_for(Duration::from_secs(30)).await;
 
         find("stage[data-components='1 2 3 4|5 6 7']").await;
-        expect_tallies(&["got 4 of 7", &format!("x = 2 is {decided}"), " 3 of 7"]).await;
+        expect_tallies(&["4 of 7", &format!("x = 2 is {decided}"), "3 of 7"]).await;
         find_text("status-body", "4 of 7").await;
         let reason = match protocol {
             "vote" | "register" => "only 3 of 7",

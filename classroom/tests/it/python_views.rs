@@ -31,7 +31,7 @@ fn english(wordings: &Wordings) -> String {
 #[test]
 fn chart_at_rest_names_no_result() {
     let chart = chart_of(&idle_run());
-    assert_eq!(english(&chart.result.text), "no result yet");
+    assert!(chart.result.text.is_empty());
 }
 
 #[test]
@@ -49,7 +49,7 @@ fn chart_shows_replies_but_no_verdict() {
         is_won.then_some(chart)
     });
     let chart = chart.expect("the replies arrive");
-    assert_eq!(english(&chart.count.text), "Node 1 got 2 of 3 replies");
+    assert_eq!(english(&chart.count.text), "2 of 3 replies");
     assert_eq!(
         (english(&chart.result.text).as_str(), chart.result.tone),
         ("up to the program", Tone::Neutral)
@@ -83,10 +83,7 @@ fn unanswered_call_is_not_shown_with_the_replies_to_an_earlier_one() {
     install_python();
     let mut run = open_scenario(&catalog::by_id("python-uncounted-votes").unwrap());
     run.advance_to(millis(890));
-    assert_eq!(
-        english(&chart_of(&run).count.text),
-        "Node 1 got 0 of 2 replies"
-    );
+    assert_eq!(english(&chart_of(&run).count.text), "0 of 2 replies");
 }
 
 #[test]

@@ -376,13 +376,13 @@ impl<'a> RenderedStage<'a> {
                 ColorToken::Panel | ColorToken::Background => true,
                 _ if node.status == NodeStatus::Down => false,
                 ColorToken::Success => !is_undecided && own.any(Tally::is_decision),
-                ColorToken::Accent | ColorToken::Rival | ColorToken::Danger => own.next().is_some(),
+                ColorToken::Accent | ColorToken::Rival => own.next().is_some(),
+                ColorToken::Danger => node.is_byzantine() && own.next().is_some(),
                 ColorToken::Vote => is_undecided || !node.labels.is_decided,
                 ColorToken::SuccessSoft => !is_undecided && self.tallies().next().is_some(),
                 ColorToken::AccentSoft | ColorToken::RivalSoft => self.tallies().next().is_some(),
                 ColorToken::DangerSoft => {
                     load.is_some_and(|load| load.nodes[id.index()].is_saturated())
-                        || !self.cluster.spotlight.attempts.is_empty()
                 }
                 _ => false,
             };

@@ -91,7 +91,7 @@ pub fn cluster_view_showing(
         .map(|id| node_detail(run, id, &cluster, &tallies, &labeler))
         .collect();
     let (coordinator, progress) = focus(run, &cluster, &spotlight.attempts);
-    let clients = client_details(run, &spotlight);
+    let clients = client_details(run);
     let shards = ShardView::new(run, &sides);
     let counting = info.counting.unwrap_or(Counting::Collector);
     let counts = counts(run, &spotlight, &requests, counting);
@@ -153,7 +153,7 @@ fn grid_width(info: &ProtocolInfo) -> Option<u8> {
     width.filter(|width| *width > 1)
 }
 
-fn client_details(run: &Run, spotlight: &Spotlight) -> Vec<ClientDetail> {
+fn client_details(run: &Run) -> Vec<ClientDetail> {
     let world = &run.cursor().world;
     let clients = world.clients.iter().map(|sim_client| &sim_client.client);
     clients
@@ -171,7 +171,7 @@ fn client_details(run: &Run, spotlight: &Spotlight) -> Vec<ClientDetail> {
                 .map(|key| client.last_seen(Key(key)))
                 .collect(),
             last_result: last_result(run, client.id),
-            outcome: ClientOutcome::at_cursor(run, client.id, &spotlight.attempts),
+            outcome: ClientOutcome::at_cursor(run, client.id),
             position: world.network.client_position(client.id),
             reachable: world.nodes_reachable_from(client.id),
             is_unused: is_unused(run, client.id),

@@ -36,6 +36,8 @@ pub struct NodeLabels {
     /// The node has learned that `value` is decided, and no other value was decided in its place.
     pub is_decided: bool,
     pub write: Option<UnappliedWrite>,
+    /// Whether `write` is undecided, and the later of two that compete for one slot.
+    pub holds_rival: bool,
 }
 
 /// A write that a node has stored without applying it.
@@ -112,6 +114,8 @@ impl NodeLabeler<'_> {
             Some(Command::Write { key, value })
         });
         let lost = || self.lost_write(node).map(UnappliedWrite::Lost);
+        let (stored, write) = self.stored_write(node, view).unzip();
+        let rival = self.spotlight.pair.as_ref().and_then(|it| it.rival_write);
         NodeLabels {
             role: view.role.clone(),
             term: self.term_label(node),
@@ -125,7 +129,8 @@ impl NodeLabeler<'_> {
             value: applied.map(|command| msg!("value.command", command = command)),
             key: applied.and_then(|command| command.key()),
             is_decided: applied.is_some_and(|command| self.is_decided(command)),
-            write: self.stored_write(node, view).or_else(lost),
+            write: write.or_else(lost),
+            holds_rival: stored.is_some() && stored == rival,
         }
     }
 
@@ -178,7 +183,11 @@ impl NodeLabeler<'_> {
     }
 
     /// Returns the write of which the node does not know the result.
-    fn stored_write(&self, node: NodeId, view: &NodeViewModel) -> Option<UnappliedWrite> {
+    fn stored_write(
+        &self,
+        node: NodeId,
+        view: &NodeViewModel,
+    ) -> Option<(Command, UnappliedWrite)> {
         let run = self.run;
         let uncommitted = view.log.as_ref().and_then(|log| {
             let slots = (log.commit_index..log.end()).rev();
@@ -194,11 +203,14 @@ impl NodeLabeler<'_> {
         let is_applied = |(slot, command)| {
             applied_slots.map_or_else(|| self.has_applied(node, command), |count| slot < count)
         };
-        let label = match uncommitted.filter(|entry| !is_applied(*entry)) {
-            Some((_, command)) => msg!("value.command", command = command),
-            None => run.protocol().undecided_vote(&state.durable)?.1,
+        let (command, label) = match uncommitted.filter(|entry| !is_applied(*entry)) {
+            Some((_, command)) => (command, msg!("value.command", command = command)),
+            None => {
+                let (vote, label) = run.protocol().undecided_vote(&state.durable)?;
+                (vote.command, label)
+            }
         };
-        Some(UnappliedWrite::Undecided(label))
+        Some((command, UnappliedWrite::Undecided(label)))
     }
 
     /// Returns the write for [`UnappliedWrite::Lost`], among those that the node has stored.

@@ -12,7 +12,7 @@ use quorate_protocol_api::view_model::RoleKind;
 use crate::count::{Count, Hue};
 use crate::count::{Passage, Vote};
 use crate::outcome::AttemptOutcome;
-use crate::wording::Wordings;
+use crate::wording::{Tone, Wordings};
 use crate::{ClusterView, Layer, LossReason, NodeDetail, Standing};
 
 #[derive(Clone, PartialEq, Debug)]
@@ -32,12 +32,16 @@ pub enum NodeFill {
     Down,
     /// In a load test, requests reach the node faster than it serves them.
     Saturated,
+    /// The node is Byzantine, and its vote has helped to commit one of two values in a slot.
+    Equivocator,
     /// The node's vote is in a count, and it has no outcome left to learn.
     Counted(Hue),
     /// The node's reply to a read is counted, but another reply has a newer value.
     Outdated(Hue),
     /// The node holds a value whose outcome it has yet to learn.
     Undecided,
+    /// The same for the later of two values that compete for one slot.
+    UndecidedRival,
     /// The node has a count's value, or has voted for it, but was not counted.
     Uncounted(Hue),
     Neutral,
@@ -62,6 +66,7 @@ impl ClusterView {
             Some(_) => NodeFill::Neutral,
             None => parts()
                 .find_map(|part| part.counted_fill())
+                .or(node.labels.holds_rival.then_some(NodeFill::UndecidedRival))
                 .or(node.labels.is_undecided().then_some(NodeFill::Undecided))
                 .or_else(|| parts().find_map(|part| part.uncounted_fill()))
                 .unwrap_or(NodeFill::Neutral),
@@ -165,10 +170,10 @@ impl<'a> Part<'a> {
         let (count, hue) = (self.count, self.count.hue);
         let is_outdated = count.attempt.tally.stale_nodes().contains(self.node.id);
         match self.write() {
-            _ if !self.is_counted() || hue == Hue::Undecided => None,
+            _ if !self.is_counted() || hue.is_undecided() => None,
             // A Byzantine node has voted for both values of a conflict, and shows only one.
-            Some(_) if hue == Hue::Conflict && self.node.is_byzantine() => {
-                Some(NodeFill::Counted(hue))
+            Some(_) if count.attempt.tone() == Tone::Conflict && self.node.is_byzantine() => {
+                Some(NodeFill::Equivocator)
             }
             Some(write) => self.has_applied(write).then_some(NodeFill::Counted(hue)),
             None if is_outdated => Some(NodeFill::Outdated(hue)),
@@ -183,13 +188,16 @@ impl<'a> Part<'a> {
         }
         let Some(write) = self.write() else {
             let has_agreed = count.traffic.exchange(node.id).is_yes();
-            let is_shown = has_agreed && count.is_current() && count.hue != Hue::Undecided;
+            let is_shown = has_agreed && count.is_current() && !count.hue.is_undecided();
             return is_shown.then_some(NodeFill::Uncounted(count.hue));
         };
         self.has_applied(write).then_some(match count.hue {
-            Hue::Undecided if node.labels.is_decided => NodeFill::Uncounted(Hue::Committed),
+            hue if hue.is_undecided() && node.labels.is_decided => {
+                NodeFill::Uncounted(Hue::Committed)
+            }
             // A register's replica applies a write before its client knows whether it has succeeded.
             Hue::Undecided => NodeFill::Undecided,
+            Hue::UndecidedRival => NodeFill::UndecidedRival,
             hue => NodeFill::Uncounted(hue),
         })
     }

@@ -95,7 +95,7 @@ test.describe("the copied flowchart", () => {
     {
       nodes: 101,
       lang: "en",
-      labels: ["Node 101", "Node 1 got 51 of 101 votes, needed 51"],
+      labels: ["Node 101", "51 of 101 votes, needed 51"],
       result: "x = 7 is committed",
     },
   ];

@@ -172,9 +172,9 @@ impl IntersectionAnimation {
         };
         let label = |count| (count, render(&msg!("stage.needs", count = count), lang));
         SeatRow {
-            name: String::new(),
             seats: nodes.into_iter().map(seat).collect(),
             threshold: threshold.map(label),
+            ..SeatRow::default()
         }
     }
 }

@@ -49,6 +49,11 @@ pub fn flowchart(cluster: &ClusterView, lang: Lang) -> Option<String> {
     for side in 0..cluster.sides.len() {
         graph.add_side(side, &cluster.chart(side)?);
     }
+    let mut attempts = cluster.spotlight.attempts.iter();
+    if let Some(conflict) = attempts.find_map(|it| it.describe_conflict()) {
+        let fill = Fill::Solid(ColorToken::Danger);
+        graph.add_box("warning", ["[", "]"], [&conflict], fill);
+    }
     Some(graph.into_text())
 }
 

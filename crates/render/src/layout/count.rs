@@ -6,8 +6,8 @@ use crate::geometry::{Point, Rect, point};
 const HEADING_HEIGHT: f64 = 19.0;
 /// The heights of no, one and two rows of seats, of the detail's own line, and of the result. They shrink
 /// alike in a lower count.
-const SEATS_HEIGHTS: [f64; 3] = [0.0, 40.0, 56.0];
-const DETAIL_HEIGHT: f64 = 21.0;
+const SEATS_HEIGHTS: [f64; 3] = [0.0, 40.0, 54.0];
+const DETAIL_HEIGHT: f64 = 23.0;
 const RESULT_HEIGHT: f64 = 30.0;
 /// The least room for the words on either side of the seats, and their share of the width if that is more.
 const MIN_INLINE_MARGIN: f64 = 88.0;

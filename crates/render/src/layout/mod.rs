@@ -23,6 +23,7 @@ mod ring;
 use std::collections::BTreeMap;
 
 use quorate_core::ids::{ClientId, Endpoint, NodeId, NodeSet};
+use quorate_core::op::Command;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_view::{ClusterView, Layer, Layers, Side};
 
@@ -126,6 +127,8 @@ pub struct StageLayout {
     pub cards: Vec<(Card, Rect)>,
     /// The Byzantine nodes, whose messages never recede.
     pub(crate) liars: NodeSet,
+    /// The write that has the color of a rival.
+    pub(crate) rival_write: Option<Command>,
     /// Groups of nodes that are too small for labels, each with the place of its summary.
     pub summaries: Vec<(NodeSet, Rect)>,
     /// The rings that are too large for straight links, each with its center.
@@ -235,6 +238,7 @@ impl StageLayout {
             counts: Vec::new(),
             cards: Vec::new(),
             liars: NodeSet::EMPTY,
+            rival_write: None,
             summaries: Vec::new(),
             large_rings: Vec::new(),
             grids: Vec::new(),
@@ -284,6 +288,8 @@ impl StageLayout {
             .filter(|(a, b)| !self.are_separated(*a, *b))
             .collect();
         self.faulty_links.sort_unstable();
+        let pair = cluster.spotlight.pair.as_ref();
+        self.rival_write = pair.and_then(|pair| pair.rival_write);
         self.place_cards(cluster);
     }
 

@@ -148,6 +148,12 @@ pub(super) fn draw(
         ),
         None => Vec::new(),
     };
+    // The heading of a rival names its value.
+    if pair.is_some_and(|(pair, _)| pair.is_contest())
+        && matches!(count.attempt.tone(), Tone::Decided | Tone::Conflict)
+    {
+        mark.result = Vec::from_iter(mark.result.pop());
+    }
     let tether = place.tether.iter().map(|[from, to]| {
         let paint = Paint::line(mark.color, TETHER_WIDTH);
         ShapeGroup::new(GroupOwner::Stage, GroupKind::Tether)

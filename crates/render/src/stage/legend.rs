@@ -95,6 +95,7 @@ fn nodes(cluster: &ClusterView, is_chart: bool) -> Vec<LegendEntry> {
                 NodeFill::Uncounted(Hue::Committed),
             ),
             filled(key!("legend.node.counted"), NodeFill::Counted(Hue::Inquiry)),
+            filled(key!("legend.node.rival"), NodeFill::Counted(Hue::Rival)),
         ]);
     }
     if cluster.has_read_quorums {

@@ -51,7 +51,6 @@ pub use links::NetworkView;
 pub use messages::{DrawContext, MESSAGE_RADIUS, MessageLayer};
 use node::NodePainter;
 pub use node::down_label;
-use pair_labels::PairLabeler;
 
 /// The object that a shape group belongs to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -320,21 +319,8 @@ pub fn draw_cluster(
     let clients = cluster.clients.iter();
     groups.extend(clients.flat_map(|client| client::draw(client, layout, lang)));
     groups.extend(cluster.nodes.iter().flat_map(|node| painter.draw(node)));
-    let paired = counts.iter().filter(|count| count.pair_index.is_some());
-    if let Some(pair) = &cluster.spotlight.pair
-        && paired.count() == 2
-        && layout.arrangement == Arrangement::Ring
-    {
-        let labeler = PairLabeler {
-            pair,
-            bands: &bands,
-            cluster,
-            layout,
-            lang,
-            space: FreeSpace::new(layout, groups.iter()),
-        };
-        groups.splice(first_body..first_body, labeler.draw());
-    }
+    let labels = pair_labels::draw(cluster, layout, &counts, &bands, &groups, lang);
+    groups.splice(first_body..first_body, labels);
     if bands.iter().any(|band| band.caption.is_some()) {
         let space = FreeSpace::new(layout, groups.iter());
         groups.insert(first_body, band_captions::draw(&bands, layout, space, lang));

@@ -92,7 +92,8 @@ impl NodePainter<'_> {
         let has_log_beside = self.layout.log_grid.is_some();
         let has_election = (self.counts.iter()).any(|it| it.attempt.tally.subject.is_election());
         let undecided = labels.write.as_ref().and_then(UnappliedWrite::label);
-        let is_term_first = has_election && look.fill != NodeFill::Undecided;
+        let is_term_first =
+            has_election && !matches!(look.fill, NodeFill::Undecided | NodeFill::UndecidedRival);
         let is_remark_repeated = node.is_refusing && look.remark == [msg!("stage.voted_no")];
         let vote = Some(&labels.vote).filter(|_| self.cluster.shows(Layer::Votes));
         let mut remarks = [Some(&look.remark).filter(|_| !is_remark_repeated), vote]

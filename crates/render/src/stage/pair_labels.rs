@@ -1,26 +1,29 @@
-//! Labels the nodes that the two counts of a pair share, and what is wrong with them.
+//! Labels the nodes that the two counts of a pair share, and warns of what is wrong with them.
 //!
 //! Bands have no fixed form, so these labels have no reserved places. Each takes the nearest free one.
 
-use quorate_core::i18n::{Lang, render};
+use quorate_core::i18n::{Lang, render, render_capitalized};
 use quorate_core::ids::NodeSet;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_view::ClusterView;
+use quorate_view::count::Count;
 use quorate_view::spotlight::{QuorumPair, Relation};
 
 use super::bands::{Band, centers};
+use super::flow::text::regular;
 use super::free_space::{FreeSpace, PreferredPlace};
 use super::marks::centered_text;
 use super::{GroupKind, GroupOwner, ShapeGroup};
 use crate::geometry::outline::Outline;
-use crate::geometry::{Point, Rect, point};
-use crate::layout::{Disc, StageLayout};
+use crate::geometry::{Point, Rect, point, polygon_contains};
+use crate::layout::{Arrangement, Disc, StageLayout};
 use crate::picture::{ColorToken, Paint, Shape};
-use crate::text_metrics::text_width;
+use crate::text_metrics::{MIN_FONT_SIZE, text_width};
 
 const FONT_SIZE: f64 = 16.0;
 const WARNING_FONT_SIZE: f64 = 18.0;
+const LINE_SPACING: f64 = 1.3;
 /// The margins of a label around its text, in both directions together.
 const PADDING: Point = point(14.0, 9.0);
 /// With more shared nodes than this, one label counts them.
@@ -29,34 +32,62 @@ const MAX_LABELED_NODES: u8 = 3;
 const LINK_MARK_SIZE: f64 = 16.0;
 const MAX_RESERVED_LINKS: usize = 40;
 const CRACK_CLEARANCE: f64 = 9.0;
+const EDGE_CLEARANCE: f64 = 8.0;
 /// A warning that is nearer to a node than this would seem to be about that node.
 const NODE_CLEARANCE: f64 = 36.0;
 
-pub(super) struct PairLabeler<'a> {
-    pub pair: &'a QuorumPair,
-    pub bands: &'a [Band],
-    pub cluster: &'a ClusterView,
-    pub layout: &'a StageLayout,
-    pub lang: Lang,
-    pub space: FreeSpace,
+/// Returns the labels that have found a place among the groups that are `drawn`. The most important ones choose first.
+pub(super) fn draw(
+    cluster: &ClusterView,
+    layout: &StageLayout,
+    counts: &[&Count],
+    bands: &[Band],
+    drawn: &[ShapeGroup],
+    lang: Lang,
+) -> Vec<ShapeGroup> {
+    let paired = counts.iter().filter(|it| it.pair_index.is_some()).count();
+    let pair = cluster.spotlight.pair.as_ref().filter(|_| paired == 2);
+    let on_ring = pair.filter(|_| layout.arrangement == Arrangement::Ring);
+    let values = counts.iter().find_map(|it| it.attempt.describe_conflict());
+    let conflict = match values {
+        // The logs mark the index.
+        Some(_) if layout.log_grid.is_some() => None,
+        values => pair.and_then(QuorumPair::conflict).or(values),
+    };
+    if on_ring.is_none() && conflict.is_none() {
+        return Vec::new();
+    }
+    let mut labeler = PairLabeler {
+        counts,
+        bands,
+        cluster,
+        layout,
+        lang,
+        space: FreeSpace::new(layout, drawn.iter()),
+    };
+    labeler.reserve_link_marks();
+    let mut groups = Vec::from_iter(on_ring.and_then(|pair| labeler.draw_shared(pair)));
+    let missing = on_ring.filter(|pair| pair.lacks_overlap());
+    let missing = missing.map(|_| msg!("pair.disjoint"));
+    let lines = Vec::from_iter(conflict.into_iter().chain(missing));
+    groups.extend(labeler.draw_warning(&lines, ColorToken::Danger));
+    // It is not red, since nothing unsafe has happened.
+    if on_ring.is_some_and(|pair| pair.relation == Relation::SplitVote) {
+        groups.extend(labeler.draw_warning(&[msg!("pair.split_vote")], ColorToken::Foreground));
+    }
+    groups
+}
+
+struct PairLabeler<'a> {
+    counts: &'a [&'a Count],
+    bands: &'a [Band],
+    cluster: &'a ClusterView,
+    layout: &'a StageLayout,
+    lang: Lang,
+    space: FreeSpace,
 }
 
 impl PairLabeler<'_> {
-    /// Returns the labels that have found a place, which the most important ones choose first.
-    pub(super) fn draw(mut self) -> Vec<ShapeGroup> {
-        self.reserve_link_marks();
-        let mut groups = Vec::from_iter(self.draw_shared());
-        let missing = self.pair.lacks_overlap().then(|| msg!("pair.disjoint"));
-        for warning in self.pair.conflict().into_iter().chain(missing) {
-            groups.extend(self.draw_warning(&warning, ColorToken::Danger));
-        }
-        // It is not red, since nothing unsafe has happened.
-        if self.pair.relation == Relation::SplitVote {
-            groups.extend(self.draw_warning(&msg!("pair.split_vote"), ColorToken::Foreground));
-        }
-        groups
-    }
-
     /// Takes a place on one side of a partition. Only a warning, which is about both, may cover a crack.
     fn take(
         &mut self,
@@ -87,8 +118,8 @@ impl PairLabeler<'_> {
     }
 
     /// Draws one label with a line to each shared node. It counts them if they are too many for that.
-    fn draw_shared(&mut self) -> Option<ShapeGroup> {
-        let shared = self.pair.shared();
+    fn draw_shared(&mut self, pair: &QuorumPair) -> Option<ShapeGroup> {
+        let shared = pair.shared();
         if shared.len() > MAX_LABELED_NODES {
             let text = self.text(&msg!("pair.shared.count", count = shared.len()), FONT_SIZE);
             let bounds = self.take(self.anywhere(), text.size(), |_| true)?;
@@ -108,7 +139,7 @@ impl PairLabeler<'_> {
         let inward = if discs.len() == 1 { 1.5 * r + 30.0 } else { r };
         let preferred = middle + (all - middle + point(0.01, 0.0)).normalize() * inward;
         let place = PreferredPlace::new(preferred, 3.0 * r + 40.0, 2.0 * r + 20.0);
-        let is_double_vote = shared.difference(self.pair.double_voters).is_empty();
+        let is_double_vote = shared.difference(pair.double_voters).is_empty();
         let wordings = is_double_vote.then(|| msg!("pair.shared.twice"));
         let (text, bounds) =
             wordings
@@ -128,31 +159,49 @@ impl PairLabeler<'_> {
         Some(group)
     }
 
-    /// Puts a warning apart from the nodes and outside the bands, as far as there is room.
-    fn draw_warning(&mut self, warning: &LocalizedMsg, color: ColorToken) -> Option<ShapeGroup> {
+    /// Puts a warning apart from the nodes and their links, and off the bands and the edges, as far as there is room. As a last
+    /// resort, it has only its first line.
+    fn draw_warning(&mut self, lines: &[LocalizedMsg], color: ColorToken) -> Option<ShapeGroup> {
+        let first = lines.get(..1)?;
         let (bands, layout) = (self.bands, self.layout);
-        let is_outside = |bounds| !bands.iter().any(|band| band.touches(bounds));
+        let edges = points_on_edges(layout);
+        let is_outside = |bounds: Rect| {
+            !bands.iter().any(|band| band.touches(bounds))
+                && edges.iter().all(|p| bounds.distance(*p) > EDGE_CLEARANCE)
+        };
+        let ring: Vec<Point> = layout.nodes.iter().map(|disc| disc.center).collect();
         let is_apart = |bounds: Rect| {
             let is_far = |disc: &Disc| bounds.distance(disc.center) > disc.r + NODE_CLEARANCE;
-            layout.nodes.iter().all(is_far) && is_outside(bounds)
+            layout.nodes.iter().all(is_far)
+                && !polygon_contains(&ring, bounds.center())
+                && is_outside(bounds)
         };
-        let attempts: [(f64, &dyn Fn(Rect) -> bool); 4] = [
-            (WARNING_FONT_SIZE, &is_apart),
-            (FONT_SIZE, &is_apart),
-            (FONT_SIZE, &is_outside),
-            (FONT_SIZE, &|_| true),
+        let attempts: [(_, f64, &dyn Fn(Rect) -> bool); 6] = [
+            (lines, WARNING_FONT_SIZE, &is_apart),
+            (lines, FONT_SIZE, &is_apart),
+            (lines, FONT_SIZE, &is_outside),
+            (lines, FONT_SIZE, &|_| true),
+            (first, FONT_SIZE, &|_| true),
+            (first, MIN_FONT_SIZE, &|_| true),
         ];
-        attempts.into_iter().find_map(|(size, rule)| {
-            let text = self.text(warning, size);
+        attempts.into_iter().find_map(|(lines, font_size, rule)| {
+            let lines = lines.iter().map(|it| render_capitalized(it, self.lang));
+            let lines = lines.collect();
+            let text = Text { lines, font_size };
             let bounds = self.space.take_where(self.anywhere(), text.size(), rule)?;
             Some(text.draw(GroupKind::Warning, bounds, color))
         })
     }
 
-    /// Returns the point between the voters of the two counts.
+    /// Returns the point between the counts of a flowchart, or else between the voters.
     fn middle(&self) -> Point {
-        let [earlier, later] = self.pair.members();
-        mean(&centers(earlier.union(later), self.layout))
+        if let Some(flow) = &self.layout.flow {
+            let counts = flow.charts.iter().map(|chart| chart.count.center());
+            return mean(&counts.collect::<Vec<_>>());
+        }
+        let tallies = self.counts.iter().map(|count| &count.attempt.tally);
+        let voters = tallies.flat_map(|tally| tally.counted_voters().iter());
+        mean(&centers(voters.collect(), self.layout))
     }
 
     fn anywhere(&self) -> PreferredPlace {
@@ -161,9 +210,27 @@ impl PairLabeler<'_> {
     }
 
     fn text(&self, wording: &LocalizedMsg, font_size: f64) -> Text {
-        let text = render(wording, self.lang);
-        Text { text, font_size }
+        let lines = vec![render(wording, self.lang)];
+        Text { lines, font_size }
     }
+}
+
+/// Returns points along the edges of a flowchart.
+fn points_on_edges(layout: &StageLayout) -> Vec<Point> {
+    const STEPS: u8 = 10;
+    let mut edges = Vec::new();
+    for chart in layout.flow.iter().flat_map(|flow| &flow.charts) {
+        edges.extend(chart.ports.iter().map(|port| chart.request_edge(port)));
+        edges.extend(chart.cut_off_edge());
+        edges.extend(chart.frame_edges().into_iter().flatten());
+        for node in chart.nodes.iter().filter(|_| chart.frame.is_none()) {
+            edges.extend([layout.ask_edge(chart, node), layout.vote_edge(chart, node)]);
+        }
+    }
+    let points = edges.into_iter().flat_map(|edge| {
+        (0..=STEPS).map(move |step| edge.point_at(f64::from(step) / f64::from(STEPS)))
+    });
+    points.collect()
 }
 
 fn mean(points: &[Point]) -> Point {
@@ -171,24 +238,33 @@ fn mean(points: &[Point]) -> Point {
     sum * (1.0 / points.len().max(1) as f64)
 }
 
+/// A label. Its first line is bold.
 struct Text {
-    text: String,
+    lines: Vec<String>,
     font_size: f64,
 }
 
 impl Text {
     fn size(&self) -> Point {
-        point(text_width(&self.text, self.font_size), self.font_size) + PADDING
+        let widths = self.lines.iter().map(|it| text_width(it, self.font_size));
+        let height = self.font_size + self.offset(self.lines.len() - 1);
+        point(widths.fold(0.0, f64::max), height) + PADDING
+    }
+
+    /// Returns the distance of a line from the first.
+    fn offset(&self, index: usize) -> f64 {
+        index as f64 * LINE_SPACING * self.font_size
     }
 
     fn draw(&self, kind: GroupKind, bounds: Rect, color: ColorToken) -> ShapeGroup {
         let plate = Shape::Path(Outline::Rect(bounds, 6.0), Paint::fill(color));
-        let text = centered_text(
-            bounds.center(),
-            &self.text,
-            self.font_size,
-            ColorToken::Background,
-        );
-        ShapeGroup::of(GroupOwner::Stage, kind, vec![plate, text])
+        let top = bounds.center() - point(0.0, self.offset(self.lines.len() - 1) / 2.0);
+        let lines = self.lines.iter().enumerate().map(|(index, text)| {
+            let center = top + point(0.0, self.offset(index));
+            let line = centered_text(center, text, self.font_size, ColorToken::Background);
+            if index == 0 { line } else { regular(line) }
+        });
+        let shapes = [plate].into_iter().chain(lines).collect();
+        ShapeGroup::of(GroupOwner::Stage, kind, shapes)
     }
 }

@@ -276,7 +276,7 @@ fn flowchart_has_every_node_with_its_color_and_lost_edges() {
     assert_eq!(lines[0], "graph TB");
     for expected in [
         r#"n2{"Node 2<br>x = 7"}"#,
-        r#"count1{{"x = 7 is committed<br>Node 1 got 3 of 5 votes, needed 3"}}"#,
+        r#"count1{{"x = 7 is committed<br>3 of 5 votes, needed 3"}}"#,
         r#"clientA -->|"write x = 7"| collector1"#,
         r#"collector1 -->|"ok"| clientA"#,
         r#"collector1 ---|"same node"| n1"#,

@@ -124,6 +124,7 @@ impl PanelData {
                     key: None,
                     is_decided: false,
                     write: None,
+                    holds_rival: false,
                 };
             }
         }

@@ -317,7 +317,12 @@ fn read_count(presenter: &str, text: &str) -> Option<Statement> {
     if first_count(result).is_some_and(|votes| votes == result) {
         statement.claim = Some(Claim::Open);
     }
-    statement.votes = first_count(&statement.words);
+    // The row of an earlier phase comes first.
+    statement.votes = statement
+        .words
+        .rsplit("accept: ")
+        .next()
+        .and_then(first_count);
     Some(statement)
 }
 

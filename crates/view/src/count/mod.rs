@@ -16,7 +16,7 @@ use quorate_protocol_api::view_model::{Counting, MessageKind};
 use quorate_run::{RequestState, Run};
 
 use crate::outcome::{Attempt, AttemptOutcome};
-use crate::spotlight::{QuorumPair, Relation, Spotlight};
+use crate::spotlight::{QuorumPair, Spotlight};
 use crate::wording::votes::describe_votes;
 use crate::wording::{Tone, Wordings};
 use crate::{ClusterView, Layer};
@@ -69,32 +69,38 @@ pub enum Hue {
     Committed,
     /// A read, an election or promises.
     Inquiry,
-    /// The later of two counts that compete for one slot or term.
+    /// The later of two candidates or proposers, or the second of two values that are committed in one slot.
     Rival,
-    /// One of two counts that have both won one slot or term.
-    Conflict,
+    /// The later of two writes that compete for one slot, while these votes have not decided it.
+    UndecidedRival,
 }
 
 impl Hue {
     fn of(attempt: &Attempt, pair: Option<&QuorumPair>, pair_index: Option<usize>) -> Hue {
-        let pair = pair.filter(|_| pair_index.is_some());
-        let is_write = attempt.tally.subject.write().is_some();
-        if attempt.tone() == Tone::Conflict
-            || pair.is_some_and(|pair| pair.relation == Relation::Conflict)
-        {
-            Hue::Conflict
+        let write = attempt.tally.subject.write();
+        let is_rival_write = write.is_some() && write == pair.and_then(|pair| pair.rival_write);
+        let is_later_rival = pair.is_some_and(QuorumPair::is_contest) && pair_index == Some(1);
+        let is_second_winner = is_later_rival && pair.is_some_and(|it| it.conflict().is_some());
+        if is_second_winner || is_rival_write && attempt.tone() == Tone::Conflict {
+            Hue::Rival
         } else if attempt.outcome == AttemptOutcome::NotSwapped {
             // It has only read the value.
             Hue::Inquiry
-        } else if is_write && attempt.has_decided() && !attempt.outcome.is_destroyed() {
+        } else if write.is_some() && attempt.has_decided() && !attempt.outcome.is_destroyed() {
             Hue::Committed
-        } else if is_write || attempt.tally.requirement == Requirement::Unknown {
+        } else if is_rival_write {
+            Hue::UndecidedRival
+        } else if write.is_some() || attempt.tally.requirement == Requirement::Unknown {
             Hue::Undecided
-        } else if pair.is_some_and(QuorumPair::is_contest) && pair_index == Some(1) {
+        } else if is_later_rival {
             Hue::Rival
         } else {
             Hue::Inquiry
         }
+    }
+
+    pub fn is_undecided(self) -> bool {
+        matches!(self, Hue::Undecided | Hue::UndecidedRival)
     }
 }
 

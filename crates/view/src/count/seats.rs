@@ -11,14 +11,13 @@ use super::{Count, Hue, Vote};
 use crate::ClusterView;
 use crate::node_look::is_ballot;
 use crate::outcome::Attempt;
-use crate::wording::votes::describe_votes;
 
 /// The seats that count toward one threshold.
 #[derive(Clone, PartialEq, Debug)]
 pub struct SeatRow {
     /// Tells the row apart from a second one.
     pub name: Option<TextKey>,
-    /// The votes in one of two rows, such as "2 of 3 promises".
+    /// The votes in one of two rows, such as "Promise: 2 of 3".
     pub votes: Option<LocalizedMsg>,
     pub seats: Vec<Seat>,
     pub hue: Hue,
@@ -84,7 +83,8 @@ impl Count {
                 ]
             }
             (_, Some(promises)) if tally.quorum_sets().is_none() => {
-                let (name, votes) = (key!("stage.row.accept"), describe_votes(tally));
+                let name = key!("stage.row.accept");
+                let votes = msg!("stage.tally", title = name, count = tally.count_label());
                 vec![
                     promise_row(promises, cluster),
                     row(Some(name), Some(votes), tally.count()),
@@ -142,9 +142,14 @@ fn promise_row(promises: &Attempt, cluster: &ClusterView) -> SeatRow {
         ..empty_seat(promises, voter)
     };
     let voters = seating(promises, tally.count(), &[]);
+    let name = key!("stage.row.promise");
     SeatRow {
-        name: Some(key!("stage.row.promise")),
-        votes: Some(describe_votes(tally)),
+        name: Some(name),
+        votes: Some(msg!(
+            "stage.tally",
+            title = name,
+            count = tally.count_label()
+        )),
         seats: voters.into_iter().map(seat).collect(),
         hue: Hue::Inquiry,
         threshold: threshold(promises, tally.count(), cluster),

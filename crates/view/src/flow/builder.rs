@@ -155,18 +155,7 @@ impl<'a> ChartBuilder<'a> {
                 if let Some(response) = delivered.filter(|_| label.is_empty()) {
                     label.push(describe_response(response, Some(request.outcome.command)).label);
                 }
-                let tone = match reply_tone(response) {
-                    Tone::Decided
-                        if self
-                            .cluster
-                            .spotlight
-                            .is_in_conflict(request.outcome.command) =>
-                    {
-                        Tone::Conflict
-                    }
-                    tone => tone,
-                };
-                (traffic.reply, label, tone)
+                (traffic.reply, label, reply_tone(response))
             }
         };
         RequestEdges {

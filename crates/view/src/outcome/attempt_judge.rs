@@ -1,5 +1,6 @@
 //! Judges an attempt by its votes, and by what has become of its request.
 
+use quorate_check::monitor::ViolationKind;
 use quorate_check::predicates::is_same_value;
 use quorate_core::ids::NodeId;
 use quorate_core::op::{Command, LogCommand, Response};
@@ -257,6 +258,16 @@ impl<'a> Judge<'a> {
             tally.is_decision() && tally.subject.slot() == Some(slot) && differs(tally)
         });
         conflicting.max_by_key(|record| record.step)
+    }
+
+    /// Returns the command that was decided first in the slot in which agreement was first violated.
+    pub(crate) fn first_disputed_command(self) -> Option<Command> {
+        let monitor = &self.run.cursor().monitor;
+        match &monitor.violation(PropertyId::Agreement)?.kind {
+            ViolationKind::Disagreement { first, .. }
+            | ViolationKind::LearnersDisagree { first, .. } => Some(first.value.command),
+            _ => None,
+        }
     }
 
     /// Returns the leader that everyone else follows, if a tally is one node's call for a new view.

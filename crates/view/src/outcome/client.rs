@@ -5,7 +5,7 @@ use quorate_core::op::{Command, Key, Response};
 use quorate_run::Run;
 use quorate_run::record::Operation;
 
-use super::{Attempt, missed_command};
+use super::missed_command;
 
 /// What a client has concluded about a request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -17,8 +17,6 @@ pub enum ClientOutcome {
         attempts: u32,
     },
     Acknowledged,
-    /// The write is acknowledged, but so is another one in the same slot.
-    InConflict,
     Read {
         key: Key,
         value: Option<u32>,
@@ -35,8 +33,8 @@ pub enum ClientOutcome {
 }
 
 impl ClientOutcome {
-    /// Returns what a client knows about its latest request. `shown` are the attempts on the stage.
-    pub(crate) fn at_cursor(run: &Run, client: ClientId, shown: &[Attempt]) -> ClientOutcome {
+    /// Returns what a client knows about its latest request.
+    pub(crate) fn at_cursor(run: &Run, client: ClientId) -> ClientOutcome {
         let world = &run.cursor().world;
         if let Some(pending) = world.clients[client.index()].client.pending {
             let attempts = pending.attempts;
@@ -44,16 +42,7 @@ impl ClientOutcome {
         }
         let mut operations = run.trace().operations.iter().rev();
         let last = operations.find(|it| it.id.client == client && it.is_invoked_by(world.steps()));
-        let Some(last) = last else {
-            return ClientOutcome::Idle;
-        };
-        let mut conflicting = shown.iter().flat_map(Attempt::conflicting_commands);
-        match ClientOutcome::of_answer(run, last) {
-            ClientOutcome::Acknowledged if conflicting.any(|it| it == last.command) => {
-                ClientOutcome::InConflict
-            }
-            outcome => outcome,
-        }
+        last.map_or(ClientOutcome::Idle, |it| ClientOutcome::of_answer(run, it))
     }
 
     /// Returns what a client concluded when it stopped waiting for `operation`.

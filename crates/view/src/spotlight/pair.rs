@@ -3,6 +3,7 @@
 use quorate_core::ids::NodeSet;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
+use quorate_core::op::Command;
 use quorate_protocol_api::tally::{Subject, VoteKind};
 
 use crate::outcome::Attempt;
@@ -10,11 +11,13 @@ use crate::wording::Wordings;
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct QuorumPair {
-    /// The two attempts, the earlier one first.
+    /// The two attempts, the earlier one first. Of two committed values, that is the one that was committed first.
     pub counts: [Attempt; 2],
     pub relation: Relation,
     /// The nodes that have given both rivals a vote which they may give to only one.
     pub double_voters: NodeSet,
+    /// The write of the later attempt, if it has raced a different one for its slot or conflicts with it.
+    pub rival_write: Option<Command>,
 }
 
 /// How the two attempts of a pair are related.

@@ -85,6 +85,7 @@ impl<'a> PairFinder<'a> {
             counts,
             relation,
             double_voters: NodeSet::EMPTY,
+            rival_write: None,
         };
         let shared = pair.shared().iter();
         pair.double_voters = shared
@@ -194,7 +195,26 @@ impl<'a> PairFinder<'a> {
             let start = self.start(tally, shown.step);
             (tally.subject.term(), start, tally.collector)
         });
-        self.pair(counts, relation)
+        if relation == Relation::Conflict && main.tally.subject.command().is_some() {
+            // Where every node counts, the tally on the stage need not be the first for its value.
+            let first = self.judge.first_disputed_command();
+            counts.sort_by_key(|shown| (shown.tally.subject.command() != first, shown.step));
+        }
+        QuorumPair {
+            rival_write: self.rival_write(&counts),
+            ..self.pair(counts, relation)
+        }
+    }
+
+    /// A write that began after the other was decided is no rival, unless it is decided too.
+    fn rival_write(&self, [earlier, later]: &[Attempt; 2]) -> Option<Command> {
+        let (first, second) = (earlier.tally.subject.write()?, later.tally.subject.write()?);
+        let is_race = if earlier.has_decided() {
+            later.has_decided() || self.start(&later.tally, later.step) < earlier.step
+        } else {
+            !earlier.outcome.is_destroyed()
+        };
+        (first != second && is_race).then_some(second)
     }
 
     /// Returns the step at which a tally's request was made, or else that of its first vote. `step` is the step

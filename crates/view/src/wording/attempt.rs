@@ -68,6 +68,19 @@ impl Attempt {
         }
     }
 
+    /// Names both values of a conflict. The result leaves that out, since the collector knows of only one.
+    pub fn describe_conflict(&self) -> Option<LocalizedMsg> {
+        let AttemptOutcome::Conflict { with } = self.outcome else {
+            return None;
+        };
+        Some(msg!(
+            "flow.result.conflict",
+            command = command_name(&self.tally)?,
+            other = with,
+            decided = self.decision_verb
+        ))
+    }
+
     /// Returns the title, with the collector if several nodes count.
     pub fn heading(&self) -> LocalizedMsg {
         let title = self.title.clone();
@@ -138,16 +151,8 @@ impl Attempt {
                     msg!("flow.result.won", node = node, name = name, term = term)
                 }]
             }
-            AttemptOutcome::Committed => self.describe_commit(),
+            AttemptOutcome::Committed | AttemptOutcome::Conflict { .. } => self.describe_commit(),
             AttemptOutcome::Answered { value, is_stale } => self.describe_answer(value, is_stale),
-            AttemptOutcome::Conflict { with } => about(&|command| {
-                msg!(
-                    "flow.result.conflict",
-                    command = command,
-                    other = with,
-                    decided = decided
-                )
-            }),
             AttemptOutcome::NotSwapped => vec![msg!("flow.result.not_swapped")],
             AttemptOutcome::DecidedElsewhere {
                 by,
@@ -321,8 +326,7 @@ fn brief(outcome: AttemptOutcome, tally: &Tally, decided: TextKey) -> LocalizedM
             msg!("stage.verdict.new_view")
         }
         AttemptOutcome::Elected { .. } => msg!("area.elected"),
-        AttemptOutcome::Committed => decided.into(),
-        AttemptOutcome::Conflict { with } => msg!("stage.verdict.conflict", other = with),
+        AttemptOutcome::Committed | AttemptOutcome::Conflict { .. } => decided.into(),
         AttemptOutcome::NotSwapped => msg!("message.not_swapped"),
         AttemptOutcome::DecidedElsewhere {
             by: Decider::Replicas,

@@ -27,10 +27,6 @@ impl ClientOutcome {
                 (wordings.collect(), Tone::Pending)
             }
             ClientOutcome::Acknowledged => (vec![msg!("client.ok")], Tone::Decided),
-            ClientOutcome::InConflict => (
-                vec![msg!("client.ok.conflict"), msg!("client.ok")],
-                Tone::Conflict,
-            ),
             ClientOutcome::Read { key, value, missed } => {
                 let result = match value {
                     Some(value) => msg!("value.text", text = format_assignment(key, value)),
@@ -93,7 +89,6 @@ impl ClientOutcome {
             ClientOutcome::Idle
             | ClientOutcome::Waiting { .. }
             | ClientOutcome::Acknowledged
-            | ClientOutcome::InConflict
             | ClientOutcome::NotSwapped => return None,
         })
     }

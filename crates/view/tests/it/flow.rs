@@ -241,9 +241,10 @@ fn rewind_into_discarded_history_fails_without_moving_the_cursor() {
 }
 
 #[test]
-fn chart_at_rest_says_who_counts() {
+fn chart_at_rest_only_asks_its_question() {
     let chart = chart_of(&settled_run("paxos", &[]), 0);
-    assert_eq!(english(&chart.result.text), "counted by the proposer");
+    assert!(english(&chart.count.text).starts_with("At least"));
+    assert!(chart.result.text.is_empty());
 }
 
 #[test]

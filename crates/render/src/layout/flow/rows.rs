@@ -11,7 +11,7 @@ const HEIGHTS: Heights = [
     (28.0, 56.0),  // the edges to the voters
     (64.0, 114.0), // the voters
     (30.0, 52.0),  // their edges to the count
-    (80.0, 90.0),  // the count
+    (80.0, 94.0),  // the count
     (0.0, 14.0),   // the space below it
 ];
 /// A grid of voters needs more room, and its count has no seats.

@@ -28,7 +28,7 @@ impl DiamondSize {
     /// Returns the largest diamond that fits into a cell.
     fn with_labels(w: f64, h: f64) -> DiamondSize {
         // A narrow cell needs its width for the text.
-        let gap = (0.25 * (w - 60.0)).min(0.17 * w).max(4.0);
+        let gap = (0.25 * (w - 80.0)).min(0.17 * w).max(4.0);
         let width = w - gap;
         DiamondSize {
             width: width.min(1.85 * h),

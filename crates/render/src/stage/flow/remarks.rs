@@ -15,6 +15,8 @@ const LINE_HEIGHT: f64 = 17.0;
 const GAP: f64 = 8.0;
 /// The space that a remark leaves for the pills on a client's edges.
 const PILL_CLEARANCE: f64 = 46.0;
+/// How far a remark stands above an edge, so that the pills pass beneath it.
+const PILL_REACH: f64 = 22.0;
 
 impl ChartPainter<'_> {
     pub(super) fn draw_remarks(&self) -> ShapeGroup {
@@ -79,7 +81,7 @@ impl ChartPainter<'_> {
         let wordings = [msg!("flow.cut_off", count = count)];
         let start = point(
             collector.center().x + inward * collector.w / 2.0,
-            collector.y + 2.0,
+            collector.center().y - PILL_REACH,
         );
         self.remark(&wordings, start, places.limit(inward), ColorToken::Danger)
             .or_else(|| {

@@ -49,7 +49,7 @@ pub(super) fn label(
 }
 
 /// Sets a line in the regular weight.
-pub(super) fn regular(mut line: Shape) -> Shape {
+pub(in crate::stage) fn regular(mut line: Shape) -> Shape {
     if let Shape::Text { style, .. } = &mut line {
         style.bold = false;
     }

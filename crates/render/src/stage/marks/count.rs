@@ -48,7 +48,7 @@ pub enum SeatSign {
 pub struct SeatRow {
     /// Tells the row apart from a second one.
     pub name: String,
-    /// The votes of one of two rows, such as "2 of 3 promises", which replace its name if there is room.
+    /// The votes of one of two rows, such as "Promise: 2 of 3", which replace its name if there is room.
     pub votes: String,
     pub seats: Vec<Seat>,
     /// The number of votes before the tick, and its label, such as "needs 4".

@@ -2,7 +2,7 @@
 //! pictures can use them too.
 //!
 //! Green is a committed write, yellow a write whose outcome is unknown, and blue a read, an election or a
-//! promise. Plum is the rival of a blue count, and red is a refusal, a failure or a conflict.
+//! promise. Plum is the rival of any of these, and red is a refusal, a failure, a warning or a Byzantine node.
 
 mod count;
 mod node;
@@ -39,7 +39,7 @@ impl Fill {
     /// Returns the fill of what a count has counted.
     pub(crate) fn counted(hue: Hue) -> Fill {
         match hue {
-            Hue::Undecided => Fill::Pale(ColorToken::Pending),
+            Hue::Undecided | Hue::UndecidedRival => Fill::Pale(hue.into()),
             hue => Fill::Solid(hue.into()),
         }
     }
@@ -85,8 +85,7 @@ impl From<Hue> for ColorToken {
             Hue::Undecided => ColorToken::Pending,
             Hue::Committed => ColorToken::Success,
             Hue::Inquiry => ColorToken::Accent,
-            Hue::Rival => ColorToken::Rival,
-            Hue::Conflict => ColorToken::Danger,
+            Hue::Rival | Hue::UndecidedRival => ColorToken::Rival,
         }
     }
 }
@@ -97,9 +96,11 @@ impl From<NodeFill> for Fill {
             NodeFill::Absent => Fill::Absent,
             NodeFill::Down => Fill::Hatched,
             NodeFill::Saturated => Fill::Pale(ColorToken::Danger),
+            NodeFill::Equivocator => Fill::Solid(ColorToken::Danger),
             NodeFill::Counted(hue) => Fill::counted(hue),
             NodeFill::Outdated(hue) => Fill::Outlined(hue.into()),
             NodeFill::Undecided => Fill::Pale(ColorToken::Pending),
+            NodeFill::UndecidedRival => Fill::Pale(ColorToken::Rival),
             NodeFill::Uncounted(hue) => Fill::Pale(hue.into()),
             NodeFill::Neutral => Fill::Empty,
         }

@@ -243,6 +243,12 @@ impl Pill<'_> {
         match message.kind {
             _ if self.is_of_client() => Fill::Solid(message_color(message)),
             _ if self.decision().is_some() => Fill::Solid(ColorToken::Success),
+            MessageKind::Proposal
+                if let Some((write, _)) = self.write()
+                    && self.context.layout.rival_write == Some(*write) =>
+            {
+                Fill::counted(Hue::UndecidedRival)
+            }
             MessageKind::Proposal if self.write().is_some() || self.transfer().is_some() => {
                 Fill::Pale(ColorToken::Pending)
             }
@@ -299,8 +305,8 @@ impl Pill<'_> {
 
     /// Returns the value that the message proposes or announces.
     fn value(&self, fill: Fill) -> Option<String> {
-        let is_open =
-            fill == Fill::Pale(ColorToken::Pending) && self.context.layout.has_tentative_values;
+        let is_open = matches!(fill, Fill::Pale(ColorToken::Pending | ColorToken::Rival))
+            && self.context.layout.has_tentative_values;
         match (self.write(), self.flight.message.kind) {
             _ if let Some(write @ Command::Write { .. }) = self.decision() => {
                 Some(format_command(write, self.context.lang))

@@ -2,8 +2,10 @@
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{Endpoint, NodeId};
+use quorate_render::geometry::outline::Outline;
 use quorate_render::picture::Shape;
-use quorate_render::stage::StageFrame;
+use quorate_render::stage::{GroupKind, StageFrame};
+use quorate_session_harness::bounds::texts;
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_view::{cluster_view, in_flight_messages};
@@ -90,4 +92,29 @@ fn request_is_legible_for_most_of_its_short_edge() {
         }
     }
     assert!(frames > 0);
+}
+
+#[test]
+fn vote_crosses_no_word_of_its_count() {
+    for (protocol, nodes) in [("vote", 5), ("vote", 9), ("paxos", 5)] {
+        let mut demo = Demo::open(protocol, nodes).expect("the protocol allows this size");
+        demo.write(0);
+        let mut circles = 0;
+        for _ in 0..50 {
+            let frame = next_frame(&mut demo);
+            let counts = frame.groups.iter();
+            let counts =
+                counts.filter(|it| matches!(it.kind, GroupKind::Tally | GroupKind::Quorum));
+            let words: Vec<_> = counts.flat_map(texts).collect();
+            for shape in &frame.moving.picture.shapes {
+                let Shape::Path(Outline::Circle(center, r), _) = shape else {
+                    continue;
+                };
+                circles += 1;
+                let crossed = words.iter().find(|(_, it)| it.distance(*center) < r - 1.0);
+                assert_eq!(crossed, None, "{protocol} with {nodes} nodes");
+            }
+        }
+        assert!(circles > 0, "{protocol}");
+    }
 }

@@ -8,6 +8,7 @@ mod logs;
 mod messages;
 mod partitions;
 mod ring;
+mod rivals;
 mod states;
 
 use quorate_core::i18n::Lang;

@@ -287,8 +287,8 @@ fn check_chart(
     }
     let Some(shown) = count.map(|count| &count.attempt) else {
         ensure!(
-            chart.voters.iter().all(|it| hue(it) != Some(Hue::Conflict)),
-            "a voter has the color of a conflict without a count"
+            chart.voters.iter().all(|it| hue(it) != Some(Hue::Rival)),
+            "a voter has the color of a rival without a count"
         );
         return Ok(());
     };
