@@ -69,7 +69,11 @@ impl StageLayout {
             counts.truncate(reserved.len());
             counts.sort_by_key(|(_, count)| count.pair_index.unwrap_or(usize::MAX));
             let collectors = counts.iter().map(|(_, it)| it.attempt.tally.collector);
-            let places = self.count_places(area, &collectors.collect::<Vec<_>>(), reserved);
+            let collectors: Vec<NodeId> = collectors.collect();
+            let places = match self.log_grid {
+                Some(_) => self.level_with_rows(area, &collectors).unwrap_or(reserved),
+                None => self.count_places(area, &collectors, reserved),
+            };
             for ((index, count), bounds) in counts.into_iter().zip(places) {
                 let mut place = CountPlace {
                     index,
@@ -135,9 +139,6 @@ impl StageLayout {
         collectors: &[NodeId],
         reserved: Vec<Rect>,
     ) -> Vec<Rect> {
-        if self.log_grid.is_some() {
-            return self.places_in_rows(area, collectors).unwrap_or(reserved);
-        }
         if area.collectors.len() > MAX_NODES_WITH_NEAR_COUNTS {
             return reserved;
         }
@@ -149,36 +150,6 @@ impl StageLayout {
             }
         }
         near
-    }
-
-    /// Returns places in the column to the left of the logs, each as near to its collector's row as the others allow.
-    fn places_in_rows(&self, area: CardArea, collectors: &[NodeId]) -> Option<Vec<Rect>> {
-        let column = area.bounds;
-        if !self.has_counts_left_of_logs() || !self.cards.is_empty() {
-            return None;
-        }
-        let row = |index: &usize| self.nodes[collectors[*index].index()].center.y;
-        let mut downward: Vec<usize> = (0..collectors.len()).collect();
-        downward.sort_by(|a, b| row(a).total_cmp(&row(b)));
-        let mut places = vec![column; collectors.len()];
-        let mut top = column.y;
-        for (above, index) in downward.iter().enumerate() {
-            let lowest = column.bottom() - (collectors.len() - above) as f64 * CARD_HEIGHT;
-            let y = (row(index) - CARD_HEIGHT / 2.0).min(lowest).max(top);
-            places[*index] = Rect {
-                y,
-                h: CARD_HEIGHT,
-                ..column
-            };
-            top = y + CARD_HEIGHT;
-        }
-        Some(places)
-    }
-
-    /// Returns whether the logs leave a column for the counts on the side of their nodes.
-    pub(crate) fn has_counts_left_of_logs(&self) -> bool {
-        let area = self.card_areas.first().zip(self.log_grid.as_ref());
-        area.is_some_and(|(area, grid)| area.bounds.right() < grid.key.x + GAP)
     }
 
     /// Returns the free place outside the ring of `nodes` that is nearest to the left or right of `collector`.

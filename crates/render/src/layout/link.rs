@@ -117,7 +117,7 @@ impl StageLayout {
     fn log_arc(&self, from: Endpoint, to: Endpoint) -> Option<QuadBezier> {
         let grid = self.log_grid.as_ref()?;
         let client_link = |node: NodeId, client| {
-            let port = grid.port(node, self.node(node)?);
+            let port = grid.port(self.node(node)?);
             Some(grid.client_link(port, *self.clients.get(&client)?))
         };
         match (from, to) {

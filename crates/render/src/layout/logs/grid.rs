@@ -11,13 +11,14 @@ use quorate_protocol_api::Slot;
 use quorate_protocol_api::view_model::LogViewModel;
 use quorate_view::ClusterView;
 
+use super::HEADER_HEIGHT;
 use crate::geometry::cubic::CubicBezier;
 use crate::geometry::{Point, QuadBezier, Rect, point};
 use crate::layout::Disc;
 
 const MAX_CELL_HEIGHT: f64 = 56.0;
-/// The height of the label of a commit index, below its cell.
-pub(crate) const MARK_LABEL_HEIGHT: f64 = 14.0;
+/// The height of the label that a commit index has after a restart, between its row and the next.
+const MARK_LABEL_HEIGHT: f64 = 14.0;
 /// The lowest cell that gives up some height for that label.
 const MIN_LABELED_CELL_HEIGHT: f64 = 34.0;
 /// The gap between columns: this share of their distance, within these limits.
@@ -37,10 +38,12 @@ const MAX_FIGURE_ENTRIES: Slot = 12;
 /// The width that the lane keeps: this share of the rows, within these limits.
 const LANE_SHARE: f64 = 0.3;
 const LANE_WIDTHS: (f64, f64) = (96.0, 160.0);
-/// The distance from the middle of a message to the entries, and to the end of the lane.
+/// The distance from the middle of a message to the end of the lane. That to the entries is up to twice as much.
 const LANE_MARGIN: f64 = 42.0;
 /// How much farther a message swings out for each row that it passes.
-const SWING_PER_ROW: f64 = 62.0;
+const SWING_PER_ROW: f64 = 80.0;
+/// The distance between the last column and the ends of the messages.
+const PORT_GAP: f64 = 2.0;
 
 /// The grid in which log entries are drawn.
 #[derive(Clone, PartialEq, Debug)]
@@ -51,12 +54,14 @@ pub struct LogGrid {
     pub(crate) key: Rect,
     pub(crate) row_height: f64,
     pub(crate) cell_height: f64,
+    /// How far the lane may reach beyond `bounds`.
+    pub(super) lane_overhang: f64,
     /// The distance between columns.
     pitch: f64,
     /// The slots of each column. Together, they cover all logs from their start.
     pub columns: Vec<Range<Slot>>,
-    /// The end of each node's log, and its commit index.
-    logs: Vec<(Slot, Slot)>,
+    /// The commit index of each node.
+    commit_indexes: Vec<Slot>,
     /// The requests whose messages carry their number.
     pub(crate) retries: Vec<RequestId>,
 }
@@ -74,9 +79,10 @@ impl LogGrid {
             key,
             row_height,
             cell_height,
+            lane_overhang: 0.0,
             pitch: MAX_PITCH,
             columns: Vec::new(),
-            logs: Vec::new(),
+            commit_indexes: Vec::new(),
             retries: Vec::new(),
         }
     }
@@ -104,8 +110,7 @@ impl LogGrid {
         // One more entry fits into the lane, where the user can type it.
         let limit = MAX_PITCH.min(self.bounds.w / (count + 1.0));
         self.pitch = (room / count.max(1.0)).max(min_pitch).min(limit);
-        let ends = |log: &LogViewModel| (log.end(), log.commit_index);
-        self.logs = all.map(|log| log.map_or((0, 0), ends)).collect();
+        self.commit_indexes = all.map(|log| log.map_or(0, |it| it.commit_index)).collect();
         self.retries.clone_from(&cluster.log_facts.retries);
     }
 
@@ -116,16 +121,9 @@ impl LogGrid {
 
     /// Returns a column's cell in a node's row.
     pub(crate) fn cell(&self, column: usize, row: Disc) -> Rect {
-        // In a low row, the cell makes way for the label.
-        let spare = (self.row_height - self.cell_height) / 2.0;
-        let lift = if self.has_mark_labels() {
-            (MARK_LABEL_HEIGHT + 2.0 - spare).max(0.0)
-        } else {
-            0.0
-        };
         Rect {
             x: self.left_of(column),
-            y: row.center.y - self.cell_height / 2.0 - lift,
+            y: row.center.y - self.cell_height / 2.0,
             w: self.cell_width(),
             h: self.cell_height,
         }
@@ -159,27 +157,29 @@ impl LogGrid {
         self.left_of(column) - (self.pitch - self.cell_width()) / 2.0
     }
 
-    fn end_of(&self, node: NodeId) -> Slot {
-        self.logs[node.index()].0
-    }
-
     pub(crate) fn commit_index(&self, node: NodeId) -> Slot {
-        self.logs[node.index()].1
+        self.commit_indexes[node.index()]
     }
 
-    /// Returns the point after a node's last entry, where its messages start and end.
-    pub(crate) fn port(&self, node: NodeId, row: Disc) -> Point {
-        point(
-            self.gap_after(self.end_of(node)) + 2.0,
-            self.cell(0, row).center().y,
-        )
+    /// Returns the point after a row's last column, where its messages start and end.
+    pub(crate) fn port(&self, row: Disc) -> Point {
+        point(self.left_of(self.columns.len()) + PORT_GAP, row.center.y)
     }
 
     /// Returns the range of x coordinates in which a message is clear of the entries and the cards.
     pub(crate) fn lane(&self) -> (f64, f64) {
-        let right = self.bounds.right() - LANE_MARGIN;
-        let left = self.left_of(self.columns.len()) + LANE_MARGIN;
-        (left.min(right), right)
+        let start = self.left_of(self.columns.len());
+        let right = self.bounds.right() + self.lane_overhang - LANE_MARGIN;
+        let margin = ((self.bounds.right() - start) / 2.0).clamp(LANE_MARGIN, 2.0 * LANE_MARGIN);
+        ((start + margin).min(right), right)
+    }
+
+    /// Returns the point of the lane at which a way to `target` has passed the rows, if that is above or below them.
+    pub(crate) fn lane_exit(&self, target: Point, clearance: f64) -> Option<Point> {
+        let (top, bottom) = (self.bounds.y - HEADER_HEIGHT, self.key.bottom());
+        let y = target.y.clamp(top - clearance, bottom + clearance);
+        let is_beside = target.x > self.bounds.right() || (top..=bottom).contains(&target.y);
+        (!is_beside).then(|| point(self.lane().0, y))
     }
 
     /// Returns the path between two rows. It swings out into the lane, and the farther the more rows it passes.
@@ -194,18 +194,16 @@ impl LogGrid {
     }
 
     /// Returns the link from a node's `port` through the lane to a client's card.
-    pub(crate) fn client_link(&self, port: Point, card: Rect) -> QuadBezier {
+    pub(crate) fn client_link(&self, mut port: Point, card: Rect) -> QuadBezier {
         let (left, right) = self.lane();
-        let x = if card.y > self.bounds.bottom() {
-            card.center().x.clamp(left, right)
+        let (control, end) = if card.x >= self.bounds.right() {
+            let end = point(card.x, card.center().y);
+            // A client's message comes straight along the row, and its pill must not cover the last cell.
+            port.x = (port.x + LANE_MARGIN / 2.0).min(left);
+            (point(port.x.midpoint(end.x), port.y), end)
         } else {
-            (left + right) / 2.0
-        };
-        let control = point(x, port.y);
-        let end = if card.y > self.bounds.bottom() {
-            card.inflate(-3.0).clamp(control)
-        } else {
-            point(card.x, card.center().y)
+            let control = point(card.center().x.clamp(left, right), port.y);
+            (control, card.inflate(-3.0).clamp(control))
         };
         QuadBezier {
             start: port,

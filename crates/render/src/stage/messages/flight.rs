@@ -153,9 +153,8 @@ impl Flight<'_> {
         if let Some(grid) = &layout.log_grid
             && !layout.has_counts_left_of_logs()
         {
-            let (x, below) = (grid.lane().0, grid.key.bottom() + RIM_CLEARANCE);
-            points.push(point(x, points[0].y));
-            points.extend((end.y > grid.key.bottom()).then_some(point(x, below)));
+            points.push(point(grid.lane().0, points[0].y));
+            points.extend(grid.lane_exit(end, RIM_CLEARANCE));
         }
         let start = points[points.len() - 1];
         let lift = (0.6 * (end.x - start.x).abs()).min(MAX_LIFT);

@@ -50,7 +50,7 @@ impl<'a> PathFinder<'a> {
             && !message.queued
             && from != to
         {
-            return self.in_lane(grid, message);
+            return self.in_lane(grid, message, part);
         }
         let to_crack = layout.path_to_crack(from, to).filter(|_| !message.queued);
         to_crack.map(CubicBezier::from).or_else(|| {
@@ -116,8 +116,14 @@ impl<'a> PathFinder<'a> {
         }
     }
 
-    /// Beside the logs, an entry ends in its cell, and any other message at the end of its recipient's log.
-    fn in_lane(&self, grid: &LogGrid, message: &InFlightMessage) -> Option<CubicBezier> {
+    /// Beside the logs, an entry ends in its cell, and any other message at the end of its recipient's row.
+    /// A vote stays out of the cells, even if it brings entries.
+    fn in_lane(
+        &self,
+        grid: &LogGrid,
+        message: &InFlightMessage,
+        part: Part,
+    ) -> Option<CubicBezier> {
         let layout = self.layout;
         let (Endpoint::Node(from), Endpoint::Node(to)) = (message.from, message.to) else {
             return Some(layout.message_path(message.from, message.to)?.into());
@@ -125,10 +131,11 @@ impl<'a> PathFinder<'a> {
         if self.has_met_down_node(message) {
             return None;
         }
-        let port = |node| Some(grid.port(node, layout.node(node)?));
+        let port = |node| Some(grid.port(layout.node(node)?));
         let start = port(from)?;
         let end = self
             .target_cell(grid, message)
+            .filter(|_| part == Part::Other)
             .map_or(port(to)?, Rect::center);
         let path = grid.path(start, end);
         Some(match self.nearest_crack(start, end) {
