@@ -1,8 +1,9 @@
 //! The cells of a log. A cell is solid green if its node knows it to be committed, and otherwise dashed.
 //!
-//! A dashed cell is yellow, like a node that has yet to learn an outcome. If the entries differ in their terms,
-//! it has the color of its term instead, and every cell has its term as its large text.
+//! A dashed cell is yellow, or has the color of its term if the entries differ in their terms. Every entry has
+//! its value above its term. If the cells are too small for both, all have only the term.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use quorate_core::i18n::{Lang, format_command, render, t};
@@ -24,10 +25,13 @@ const DETAIL_SIZE: f64 = 15.0;
 const DASHES: &[f64] = &[5.0, 3.0];
 const PADDING: f64 = 2.0;
 const TINT_OPACITY: f64 = 0.25;
+const SLOT_PAINT: Paint = Paint::fill(ColorToken::Inactive).with_opacity(0.1);
 /// The lowest cell with two lines.
 const MIN_STACKED_HEIGHT: f64 = 30.0;
-/// The narrowest cell in which the start of a command says more than its term.
-const MIN_COMMAND_WIDTH: f64 = 44.0;
+/// The narrowest cell with room for the start of a command.
+const MIN_COMMAND_WIDTH: f64 = 48.0;
+/// The number of colors that [`ColorToken::for_term`] has.
+const TERM_COLORS: usize = 7;
 
 pub(super) struct Cell {
     pub state: EntryState,
@@ -35,49 +39,49 @@ pub(super) struct Cell {
     titles: Vec<String>,
     /// Those of the second line.
     details: Vec<String>,
-    /// The term alone, for a cell in which no title fits.
-    term: Option<u32>,
     /// The color of the term, if it takes the place of the state's.
     pub tint: Option<ColorToken>,
 }
 
 impl Cell {
+    /// Returns the cell of an entry. It has the color of its term, if that is given, while it is pending.
     pub(super) fn entry(
         entry: &LogEntryView,
         state: EntryState,
         retry: Option<RequestId>,
-        is_term_first: bool,
+        term_color: Option<ColorToken>,
+        bounds: Rect,
         lang: Lang,
     ) -> Cell {
+        let is_pending = matches!(state, EntryState::Stored | EntryState::Rival);
         let term = render(&entry.term_label, lang);
-        let mut titles: Vec<String> = entry.change.iter().map(|it| render(it, lang)).collect();
-        let mut details = vec![term.clone(), entry.term.to_string()];
-        let is_opaque = matches!(entry.command, Command::Opaque { .. });
-        if titles.is_empty() && !is_opaque {
-            titles.push(format_command(entry.command, lang));
+        let mut cell = Cell {
+            state,
+            titles: vec![term.clone(), entry.term.to_string()],
+            details: Vec::new(),
+            tint: term_color.filter(|_| is_pending),
+        };
+        let has_value =
+            !entry.change.is_empty() || !matches!(entry.command, Command::Opaque { .. });
+        let has_room = bounds.h >= MIN_STACKED_HEIGHT && bounds.w >= MIN_COMMAND_WIDTH;
+        if !has_value || !has_room {
+            return cell;
         }
+        let mut values: Vec<String> = entry.change.iter().map(|it| render(it, lang)).collect();
+        if values.is_empty() {
+            values.push(format_command(entry.command, lang));
+        }
+        if is_pending && takes_question_mark(entry.command) {
+            values.iter_mut().for_each(|value| value.push('?'));
+        }
+        cell.details = std::mem::replace(&mut cell.titles, values);
         if let Some(id) = retry {
             let request = msg!("logs.request", client = id.client, number = id.number);
             let both = msg!("stage.and", first = term.as_str(), second = request.clone());
-            details.splice(..0, [both, request].map(|it| render(&it, lang)));
+            cell.details
+                .splice(..0, [both, request].map(|it| render(&it, lang)));
         }
-        let is_pending = matches!(state, EntryState::Stored | EntryState::Rival);
-        if is_pending && takes_question_mark(entry.command) {
-            titles.iter_mut().for_each(|title| title.push('?'));
-        }
-        // A change of the members, or the number of a repeated request, matters more than the term.
-        let is_term_first =
-            is_opaque || is_term_first && entry.change.is_empty() && retry.is_none();
-        if is_term_first && entry.change.is_empty() {
-            details = std::mem::replace(&mut titles, details);
-        }
-        Cell {
-            state,
-            titles,
-            details,
-            term: Some(entry.term),
-            tint: (is_term_first && is_pending).then(|| ColorToken::for_term(entry.term)),
-        }
+        cell
     }
 
     pub(super) fn snapshot(end: Slot, lang: Lang) -> Cell {
@@ -85,7 +89,6 @@ impl Cell {
             state: EntryState::Committed,
             titles: vec![t(lang, key!("logs.snapshot")).to_owned()],
             details: vec![render(&indices(0..end), lang)],
-            term: None,
             tint: None,
         }
     }
@@ -96,7 +99,6 @@ impl Cell {
             state,
             titles: vec!["…".to_owned()],
             details: vec![render(&indices(slots), lang)],
-            term: None,
             tint: None,
         }
     }
@@ -122,13 +124,7 @@ impl Cell {
         let detail = detail.filter(|_| title.is_some() && bounds.h >= MIN_STACKED_HEIGHT);
         let spacing = (0.19 * bounds.h).clamp(7.0, 10.0);
         center.y -= if detail.is_some() { spacing } else { 0.0 };
-        let term = self.term.map(|term| {
-            (
-                term.to_string(),
-                (0.8 * bounds.w.min(bounds.h)).clamp(MIN_FONT_SIZE, TITLE_SIZE),
-            )
-        });
-        if let Some((text, size)) = title.or(term) {
+        if let Some((text, size)) = title {
             shapes.push(centered_text(center, &text, size, ink));
         }
         if let Some((text, size)) = detail {
@@ -144,12 +140,34 @@ impl Cell {
 
     fn title(&self, bounds: Rect) -> Option<(String, f64)> {
         let room = bounds.w - 2.0 * PADDING;
-        let size = (0.38 * bounds.h).clamp(MIN_FONT_SIZE, TITLE_SIZE);
+        let share = if self.details.is_empty() { 0.7 } else { 0.38 };
+        let size = (share * bounds.h).clamp(MIN_FONT_SIZE, TITLE_SIZE);
         first_fitting(self.titles.iter().cloned(), size, room).or_else(|| {
-            let last = self.titles.last().filter(|_| room >= MIN_COMMAND_WIDTH)?;
-            Some((ellipsize(last, MIN_FONT_SIZE, room), MIN_FONT_SIZE))
+            let last = self.titles.last()?;
+            // A term is never cut short, and neither is a name in a cell too narrow for its start.
+            let text = match () {
+                () if self.details.is_empty() => last.clone(),
+                () if bounds.w >= MIN_COMMAND_WIDTH => ellipsize(last, MIN_FONT_SIZE, room),
+                () => return None,
+            };
+            Some((text, MIN_FONT_SIZE))
         })
     }
+}
+
+/// Returns the colors of the `terms`, which differ among the last seven. A term has its usual color unless an
+/// earlier one has taken it.
+pub(super) fn term_colors(terms: &BTreeSet<u32>) -> BTreeMap<u32, ColorToken> {
+    let mut colors: Vec<ColorToken> = Vec::new();
+    for term in terms {
+        let taken = &colors[colors.len().saturating_sub(TERM_COLORS - 1)..];
+        let usual = ColorToken::for_term(*term);
+        let others = (1..=TERM_COLORS as u32).map(ColorToken::for_term);
+        let mut choices = [usual].into_iter().chain(others.rev());
+        let color = choices.find(|color| !taken.contains(color));
+        colors.push(color.unwrap_or(usual));
+    }
+    terms.iter().copied().zip(colors).collect()
 }
 
 /// After a name instead of a value, the mark would seem to ask what the entry is.
@@ -177,6 +195,11 @@ pub(super) fn plate(state: EntryState, bounds: Rect) -> Shape {
         _ => paint.dashed(DASHES),
     };
     rounded(bounds, paint)
+}
+
+/// Returns the place of an entry that the node does not have.
+pub(super) fn empty_slot(bounds: Rect) -> Shape {
+    rounded(bounds, SLOT_PAINT)
 }
 
 /// Returns a dashed cell without a color.
@@ -209,4 +232,19 @@ pub(super) fn strike(state: EntryState, bounds: Rect) -> Option<Shape> {
         Paint::line(ColorToken::Foreground, 1.3),
     );
     (state == EntryState::Obsolete).then_some(line)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn terms_that_are_seven_apart_differ_in_color() {
+        let colors = term_colors(&BTreeSet::from([1, 2, 8, 9, 15]));
+        let colors: Vec<ColorToken> = colors.into_values().collect();
+        assert_eq!(colors[..2], [1, 2].map(ColorToken::for_term));
+        for (index, color) in colors.iter().enumerate() {
+            assert!(!colors[..index].contains(color), "{colors:?}");
+        }
+    }
 }

@@ -17,12 +17,21 @@ use crate::text_metrics::text_width;
 
 const FONT_SIZE: f64 = 13.0;
 const SWATCH_SIZE: (f64, f64) = (22.0, 13.0);
-const TEXT_OFFSET: f64 = 28.0;
+const COMMIT_MARK_WIDTH: f64 = 4.0;
+/// The space before an item's text.
+const TEXT_GAP: f64 = 6.0;
 /// The space after an item's text.
 const ITEM_GAP: f64 = 10.0;
 
+/// What the key explains.
+#[derive(Clone, Copy)]
+enum Item {
+    Cell(EntryState),
+    CommitMark,
+}
+
 impl LogPainter<'_> {
-    /// Explains the `states` that are on the stage, in the longest wording that fits. If cells have the
+    /// Explains the `states` that are on the stage and the mark of the commit index, in the longest wording that fits. If cells have the
     /// colors of their terms, only the dashes say that an entry is not known to be committed.
     pub(super) fn draw_key(
         &self,
@@ -31,21 +40,32 @@ impl LogPainter<'_> {
         has_tints: bool,
     ) {
         states.sort();
-        states.dedup_by_key(|state| self.explanations(*state));
-        let arranged = [0, 1].map(|wording| self.arrange_key(&states, wording));
-        let [long, short] = arranged;
-        let items = if long.len() == states.len() {
-            long
-        } else {
-            short
-        };
-        for (state, swatch, text) in items {
-            group.shapes.push(match state {
-                EntryState::Stored if has_tints => uncolored_plate(swatch),
-                _ => plate(state, swatch),
-            });
-            group.shapes.extend(strike(state, swatch));
-            let baseline = point(swatch.x + TEXT_OFFSET, swatch.center().y + 4.5);
+        let mut items: Vec<Item> = states.into_iter().map(Item::Cell).collect();
+        items.dedup_by_key(|item| self.explanations(*item));
+        items.extend(self.has_commits.then_some(Item::CommitMark));
+        let mut options = (1..=items.len())
+            .rev()
+            .map(|long| self.arrange_key(&items, long));
+        let arranged = options.find(|arranged| arranged.len() == items.len());
+        let arranged = arranged.unwrap_or_else(|| self.arrange_key(&items, 0));
+        for (item, swatch, text) in arranged {
+            match item {
+                Item::Cell(EntryState::Stored) if has_tints => {
+                    group.shapes.push(uncolored_plate(swatch));
+                }
+                Item::Cell(state) => {
+                    group.shapes.push(plate(state, swatch));
+                    group.shapes.extend(strike(state, swatch));
+                }
+                Item::CommitMark => {
+                    let [top, bottom] = [swatch.y - 1.0, swatch.bottom() + 1.0];
+                    let x = swatch.center().x;
+                    group
+                        .shapes
+                        .push(commit_mark(point(x, top), point(x, bottom)));
+                }
+            }
+            let baseline = point(swatch.right() + TEXT_GAP, swatch.center().y + 4.5);
             let style = TextStyle::new(FONT_SIZE, Anchor::Start, ColorToken::Foreground);
             group.text(baseline, text, style);
         }
@@ -64,37 +84,37 @@ impl LogPainter<'_> {
         }
     }
 
-    /// Returns the items that fit, each with the bounds of its swatch.
-    fn arrange_key(
-        &self,
-        states: &[EntryState],
-        wording: usize,
-    ) -> Vec<(EntryState, Rect, String)> {
+    /// Returns the items that fit, each with the bounds of its swatch. The first `long` have their long wording.
+    fn arrange_key(&self, items: &[Item], long: usize) -> Vec<(Item, Rect, String)> {
         let area = self.grid.key;
         let mut cursor = point(area.x, area.y + KEY_LINE_HEIGHT / 2.0 + 2.0);
-        let mut items = Vec::new();
-        for state in states {
-            let text = render(&self.explanations(*state)[wording], self.lang);
-            let width = TEXT_OFFSET + text_width(&text, FONT_SIZE);
+        let mut arranged = Vec::new();
+        for (index, item) in items.iter().enumerate() {
+            let wording = usize::from(index >= long);
+            let text = render(&self.explanations(*item)[wording], self.lang);
+            let (w, h) = match item {
+                Item::Cell(_) => SWATCH_SIZE,
+                Item::CommitMark => (COMMIT_MARK_WIDTH, SWATCH_SIZE.1),
+            };
+            let width = w + TEXT_GAP + text_width(&text, FONT_SIZE);
             if cursor.x + width > area.right() {
                 cursor = point(area.x, cursor.y + KEY_LINE_HEIGHT);
             }
             if cursor.y > area.bottom() {
                 break;
             }
-            let (w, h) = SWATCH_SIZE;
-            items.push((
-                *state,
-                Rect::from_center(cursor + point(w / 2.0, 0.0), w, h),
-                text,
-            ));
+            let swatch = Rect::from_center(cursor + point(w / 2.0, 0.0), w, h);
+            arranged.push((*item, swatch, text));
             cursor.x += width + ITEM_GAP;
         }
-        items
+        arranged
     }
 
-    /// Returns the long and the short explanation of a state.
-    fn explanations(&self, state: EntryState) -> [LocalizedMsg; 2] {
+    /// Returns the long and the short explanation of an item.
+    fn explanations(&self, item: Item) -> [LocalizedMsg; 2] {
+        let Item::Cell(state) = item else {
+            return [self.commit_mark_name(); 2].map(LocalizedMsg::from);
+        };
         let decided = self.cluster.log_facts.decision_verb;
         match state {
             EntryState::Committed => [

@@ -4,9 +4,10 @@ mod cells;
 mod header;
 mod key;
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use quorate_core::i18n::{Lang, render};
+use quorate_core::i18n::{Lang, TextKey, render};
 use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
@@ -27,6 +28,8 @@ pub(super) use cells::takes_question_mark;
 pub(super) use key::legend_entries;
 
 const COMMIT_MARK_PAINT: Paint = Paint::line(ColorToken::Foreground, 2.2).round_caps();
+/// How far that mark extends above and below the cells.
+const MARK_OVERHANG: f64 = 3.0;
 
 pub(crate) fn draw_logs(
     layout: &StageLayout,
@@ -42,11 +45,13 @@ pub(crate) fn draw_logs(
         .nodes
         .iter()
         .filter_map(|node| node.view.log.as_ref());
-    let mut terms = logs.flat_map(|log| &log.entries).map(|entry| entry.term);
-    let first_term = terms.next();
+    let entries = logs.flat_map(|log| &log.entries);
+    let mut terms: BTreeSet<u32> = entries.map(|entry| entry.term).collect();
+    if terms.len() == 1 || !cluster.shows(Layer::Terms) {
+        terms.clear();
+    }
     let painter = LogPainter {
-        has_several_terms: terms.any(|term| Some(term) != first_term)
-            && cluster.shows(Layer::Terms),
+        term_colors: cells::term_colors(&terms),
         cluster,
         grid,
         slots: columns.map(|it| cluster.worst_log_slot(it)).collect(),
@@ -60,7 +65,7 @@ pub(crate) fn draw_logs(
     let mut rows = Vec::new();
     for (node, row) in cluster.nodes.iter().zip(&layout.nodes) {
         if let Some(log) = node.view.log.as_ref().filter(|_| !grid.columns.is_empty()) {
-            let cells = painter.cells(node, log);
+            let cells = painter.cells(node, log, *row);
             // The color of its term hides whether a cell has a rival.
             let state = |cell: &Cell| cell.tint.map_or(cell.state, |_| EntryState::Stored);
             states.extend(cells.iter().map(|(_, cell)| state(cell)));
@@ -84,14 +89,14 @@ struct LogPainter<'a> {
     slots: Vec<SlotView<'a>>,
     /// Without any, every commit index would be 0, so none is marked.
     has_commits: bool,
-    /// Whether the entries differ in their terms, which then stand out more than their commands.
-    has_several_terms: bool,
+    /// Empty unless the entries differ in their terms.
+    term_colors: BTreeMap<u32, ColorToken>,
     lang: Lang,
 }
 
 impl LogPainter<'_> {
     /// Returns the cells of a node, each with its column.
-    fn cells(&self, node: &NodeDetail, log: &LogViewModel) -> Vec<(usize, Cell)> {
+    fn cells(&self, node: &NodeDetail, log: &LogViewModel, row: Disc) -> Vec<(usize, Cell)> {
         let columns = self.grid.columns.iter().enumerate();
         let cells = columns.filter_map(|(column, slots)| {
             let held = slots.start.max(log.snapshot_end)..slots.end.min(log.end());
@@ -99,7 +104,9 @@ impl LogPainter<'_> {
             let own = entries.find(|(owner, ..)| *owner == node.id);
             let cell = if let Some((_, entry, state)) = own.filter(|_| slots.len() == 1) {
                 let retry = self.cluster.log_facts.retry_in(node.id, slots.start);
-                Cell::entry(entry, *state, retry, self.has_several_terms, self.lang)
+                let color = self.term_colors.get(&entry.term).copied();
+                let bounds = self.grid.cell(column, row);
+                Cell::entry(entry, *state, retry, color, bounds, self.lang)
             } else if held.is_empty() {
                 let ends_here = slots.contains(&log.snapshot_end.checked_sub(1)?);
                 ends_here.then(|| Cell::snapshot(log.snapshot_end, self.lang))?
@@ -134,6 +141,13 @@ impl LogPainter<'_> {
             }
             group.shapes.extend(cell.shapes(bounds));
         }
+        for (column, slots) in self.grid.columns.iter().enumerate() {
+            if slots.end > log.snapshot_end && cells.iter().all(|(filled, _)| *filled != column) {
+                group
+                    .shapes
+                    .push(cells::empty_slot(self.grid.cell(column, row)));
+            }
+        }
         self.draw_commit_index(&mut group, node.id, log.commit_index, row);
         group
     }
@@ -146,15 +160,18 @@ impl LogPainter<'_> {
             0 => self.has_commits,
             _ => self.grid.columns.iter().any(|slots| slots.end == index),
         };
-        let has_label = self.grid.has_mark_labels() && self.has_commits;
-        let bottom = cell.bottom() + if has_label { 11.0 } else { 0.0 };
+        // The key names the mark. Only one that has moved back needs more.
+        let has_label = self.has_commits
+            && self.grid.has_mark_labels()
+            && self.cluster.log_facts.restarted.contains(node);
+        let overhang = MARK_OVERHANG.min((self.grid.row_height - cell.h) / 4.0);
+        let bottom = cell.bottom() + if has_label { 11.0 } else { overhang };
         if is_placed {
-            group
-                .shapes
-                .push(commit_mark(point(x, cell.y), point(x, bottom)));
+            let mark = commit_mark(point(x, cell.y - overhang), point(x, bottom));
+            group.shapes.push(mark);
         }
         if has_label {
-            let text = self.commit_label(node, index);
+            let text = self.restart_label(index);
             let fits_before = x - text_width(&text, MIN_FONT_SIZE) >= self.grid.bounds.x;
             let (anchor, x) = if fits_before {
                 (Anchor::End, x - 5.0)
@@ -166,17 +183,19 @@ impl LogPainter<'_> {
         }
     }
 
-    fn commit_label(&self, node: NodeId, index: Slot) -> String {
-        let name = self
-            .cluster
-            .commit_mark
-            .unwrap_or(key!("logs.commit_index"));
-        let mark = msg!("logs.mark", name = name, index = index);
-        let is_reset = self.cluster.log_facts.restarted.contains(node);
-        is_reset
-            .then(|| render(&msg!("logs.mark.restarted", mark = mark.clone()), self.lang))
-            .filter(|text| text_width(text, MIN_FONT_SIZE) < self.grid.bounds.w)
-            .unwrap_or_else(|| render(&mark, self.lang))
+    fn restart_label(&self, index: Slot) -> String {
+        let mark = msg!("logs.mark", name = self.commit_mark_name(), index = index);
+        let long = render(&msg!("logs.mark.restarted", mark = mark.clone()), self.lang);
+        if text_width(&long, MIN_FONT_SIZE) < self.grid.bounds.w {
+            long
+        } else {
+            render(&mark, self.lang)
+        }
+    }
+
+    fn commit_mark_name(&self) -> TextKey {
+        let name = self.cluster.commit_mark;
+        name.unwrap_or(key!("logs.commit_index"))
     }
 }
 
