@@ -177,12 +177,22 @@ pub struct LogView {
     /// What the entries in these slots change, if their commands do not say. Each has several
     /// wordings, longest first.
     pub changes: Vec<(Slot, Vec<LocalizedMsg>)>,
+    /// The last entry that starts a change of the voters, during which both the old and the new ones decide.
+    pub joint_entry: Option<JointEntry>,
     /// Formats a term using the protocol's word for it, such as term or epoch.
     pub term_label: fn(u32) -> LocalizedMsg,
     /// The node knows that all slots below this one are committed.
     pub commit_index: Slot,
     /// The later slots that it also knows to be committed, in a log that can have gaps.
     pub committed_after_gap: Vec<Slot>,
+}
+
+/// A log entry with a joint configuration.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct JointEntry {
+    pub slot: Slot,
+    pub old_voters: NodeSet,
+    pub new_voters: NodeSet,
 }
 
 /// A part of a log that a message carries.

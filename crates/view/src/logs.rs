@@ -6,8 +6,8 @@ use std::ops::Range;
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::key;
 use quorate_core::op::{Command, RequestId};
+use quorate_core::{key, msg};
 use quorate_protocol_api::fact::EntryId;
 use quorate_protocol_api::inspect::{Inspect as _, LogTransfer};
 use quorate_protocol_api::view_model::{LogEntryView, LogViewModel, RoleKind};
@@ -18,6 +18,7 @@ use quorate_run::{MessageId, RequestState, Run};
 
 use crate::cluster::messages_since;
 use crate::outcome::AttemptOutcome;
+use crate::wording::Wordings;
 use crate::{ClusterView, Layer, NodeDetail};
 
 /// Facts about the logs that come from observing the whole run, and that no single node may know.
@@ -32,6 +33,8 @@ pub struct LogFacts {
     pub held_back: Option<Slot>,
     /// The nodes that have entries, but have known of no commit since they restarted.
     pub restarted: NodeSet,
+    /// The old and the new voters, while a change of membership needs both.
+    changing_voters: Option<[NodeSet; 2]>,
     /// The entries that hold the `retries`.
     retried_entries: Vec<(NodeId, Slot, RequestId)>,
     /// The entry that was decided in each displayed slot. It comes from the monitor, so it is known
@@ -109,6 +112,7 @@ impl LogFacts {
             retries: Vec::new(),
             held_back: held_back.max(),
             restarted: restarted.map(|(node, _)| node.id).collect(),
+            changing_voters: changing_voters(run, nodes),
             retried_entries: Vec::new(),
             decisions: BTreeMap::new(),
             are_terms_fixed: run.protocol().write_storage() == WriteStorage::Log,
@@ -156,6 +160,17 @@ impl LogFacts {
         } else {
             key!("logs.slot")
         }
+    }
+
+    /// Says whether a node is an old voter, a new one or both, during a change of membership.
+    pub fn place_in_change(&self, node: NodeId) -> Option<Wordings> {
+        let wordings = match self.changing_voters?.map(|voters| voters.contains(node)) {
+            [true, true] => [msg!("logs.voter.both"), msg!("logs.voter.both.short")],
+            [true, false] => [msg!("logs.voter.old"), msg!("logs.voter.old.short")],
+            [false, true] => [msg!("logs.voter.new"), msg!("logs.voter.new.short")],
+            [false, false] => return None,
+        };
+        Some(wordings.into())
     }
 
     /// Returns the request in a node's entry, if its client has sent it again.
@@ -263,6 +278,20 @@ fn logs(nodes: &[NodeDetail]) -> impl Iterator<Item = (&NodeDetail, &LogViewMode
     nodes
         .iter()
         .filter_map(|node| Some((node, node.view.log.as_ref()?)))
+}
+
+/// Returns the old and the new voters, from when a joint configuration is appended until the one that follows it
+/// is committed. A removed node may keep the joint entry for ever, so its log alone does not tell.
+fn changing_voters(run: &Run, nodes: &[NodeDetail]) -> Option<[NodeSet; 2]> {
+    let committed = run.cursor().monitor.membership();
+    if let Some(joint) = committed.filter(|it| !it.new_voters.is_empty()) {
+        return Some([joint.voters, joint.new_voters]);
+    }
+    let commit_indexes = logs(nodes).map(|(_, log)| log.commit_index);
+    let first_open = commit_indexes.chain(committed.map(|it| it.below)).max()?;
+    let entries = logs(nodes).filter_map(|(_, log)| log.joint_entry);
+    let latest = entries.max_by_key(|entry| entry.slot)?;
+    (latest.slot >= first_open).then_some([latest.old_voters, latest.new_voters])
 }
 
 /// Returns the last slot that `node` knows to be stored on a quorum, but may not commit yet because the entry

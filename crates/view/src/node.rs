@@ -133,6 +133,7 @@ fn log_view_model(log: &LogView) -> LogViewModel {
         entries: entries.map(entry).collect(),
         commit_index: log.commit_index,
         committed_after_gap: log.committed_after_gap.clone(),
+        joint_entry: log.joint_entry,
     }
 }
 

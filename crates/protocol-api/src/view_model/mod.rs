@@ -15,6 +15,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
 
 use crate::budget::BudgetKind;
+use crate::inspect::JointEntry;
 use crate::{PropertyId, Slot};
 pub use counting::Counting;
 pub use info::{FeaturedTool, ProtocolInfo};
@@ -63,6 +64,7 @@ pub struct LogViewModel {
     pub commit_index: Slot,
     /// The later slots that it also knows to be committed.
     pub committed_after_gap: Vec<Slot>,
+    pub joint_entry: Option<JointEntry>,
 }
 
 #[derive(Clone, PartialEq, Debug)]

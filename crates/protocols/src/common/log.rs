@@ -130,6 +130,7 @@ impl<Extra: Clone + PartialEq + Default> Log<Extra> {
                 .map(|entry| (entry.term, entry.log_command.command))
                 .collect(),
             changes: Vec::new(),
+            joint_entry: None,
             term_label,
             commit_index,
             committed_after_gap: Vec::new(),

@@ -263,6 +263,7 @@ impl<Ballot: Copy + Ord> SlotLog<Ballot> {
             first_slot: self.first_slot(),
             entries: entries.collect(),
             changes: Vec::new(),
+            joint_entry: None,
             term_label,
             commit_index: self.applied_end(),
             committed_after_gap: unapplied.filter(is_decided).collect(),

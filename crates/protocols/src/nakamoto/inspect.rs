@@ -194,6 +194,7 @@ impl Inspect for Nakamoto {
             first_slot,
             entries,
             changes: Vec::new(),
+            joint_entry: None,
             term_label: |miner| msg!("blockchain.mined_by", node = NodeId(miner as u8 - 1)),
             commit_index: durable.confirmed_height.min(durable.tip.common_height(tip)),
             committed_after_gap: Vec::new(),

@@ -7,7 +7,8 @@ use quorate_core::op::{AdminCommand, Command};
 use quorate_core::{key, msg};
 use quorate_protocol_api::extensions::Leases;
 use quorate_protocol_api::inspect::{
-    BACKGROUND, Inspect, LogTransfer, LogView, MessageReport, NodeReport, response_deadline,
+    BACKGROUND, Inspect, JointEntry, LogTransfer, LogView, MessageReport, NodeReport,
+    response_deadline,
 };
 use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::labels::{DecisionLabels, LogIndexLabels};
@@ -125,6 +126,7 @@ impl Inspect for Raft {
         let term_label = |term| msg!("log.term", term = term);
         Some(LogView {
             changes: membership_changes(&durable.log),
+            joint_entry: last_joint_entry(&durable.log),
             ..durable.log.to_view(volatile.commit_index, term_label)
         })
     }
@@ -331,21 +333,32 @@ fn membership_changes(log: &Log) -> Vec<(Slot, Vec<LocalizedMsg>)> {
     changes.collect()
 }
 
-/// Returns wordings such as "joint +4 −2" and "+4 −2".
+fn last_joint_entry(log: &Log) -> Option<JointEntry> {
+    let entries = (log.snapshot().end..).zip(log.entries_from(0));
+    let joint = entries.filter_map(|(slot, entry)| {
+        let members = entry.extra.as_deref().filter(|it| it.is_joint())?;
+        Some(JointEntry {
+            slot,
+            old_voters: members.voters,
+            new_voters: members.new_voters,
+        })
+    });
+    joint.last()
+}
+
+/// Returns wordings such as "old + new" or "+4".
 fn describe_change(old: &Membership, new: &Membership) -> Vec<LocalizedMsg> {
     if old.is_joint() {
         return vec![msg!("raft.change.end_joint")];
     }
-    let voters = if new.is_joint() {
-        new.new_voters
-    } else {
-        new.voters
-    };
-    let is_about_learners = voters == old.voters;
+    if new.is_joint() {
+        return vec![msg!("raft.change.joint"), msg!("raft.change.joint.short")];
+    }
+    let is_about_learners = new.voters == old.voters;
     let (before, after) = if is_about_learners {
         (old.learners, new.learners)
     } else {
-        (old.voters, voters)
+        (old.voters, new.voters)
     };
     let signed = |sign: char, nodes: NodeSet| {
         let numbers = nodes.iter().map(|node| node.display_number().to_string());
@@ -357,14 +370,11 @@ fn describe_change(old: &Membership, new: &Membership) -> Vec<LocalizedMsg> {
     ];
     let change = parts.into_iter().flatten().collect::<Vec<_>>().join(" ");
     let change = change.as_str();
-    let bare = msg!("value.text", text = change);
     if is_about_learners {
         // A bare number would be taken for a voter.
         vec![msg!("raft.change.learners", change = change)]
-    } else if new.is_joint() {
-        vec![msg!("raft.change.joint", change = change), bare]
     } else {
-        vec![bare]
+        vec![msg!("value.text", text = change)]
     }
 }
 
