@@ -91,9 +91,11 @@ fn parts(node: &NodeDetail, cluster: &ClusterView, in_selection: bool, lang: Lan
     }
     let labels = &node.labels;
     let standing = node.standing.label();
+    let acceptor: Vec<_> = labels.acceptor_notes().collect();
     let details = standing
         .iter()
-        .chain(labels.details())
+        .chain(&labels.term)
+        .chain(acceptor.iter().filter_map(|wordings| wordings.first()))
         .chain(labels.vote.first());
     parts.extend(details.map(|detail| render(detail, lang)));
     // The role may repeat the status or the standing.
@@ -108,12 +110,8 @@ fn parts(node: &NodeDetail, cluster: &ClusterView, in_selection: bool, lang: Lan
     parts.extend(flags.map(|(_, key)| t(lang, key).to_owned()));
     parts.extend(grid_cell(node, cluster).map(|cell| render(&cell, lang)));
     parts.extend(commit_mark(node, cluster).map(|mark| render(&mark, lang)));
-    parts.extend(
-        node.view
-            .caption
-            .as_ref()
-            .map(|message| render(message, lang)),
-    );
+    let caption = node.view.caption.as_ref().map(|it| render(it, lang));
+    parts.extend(caption.filter(|caption| !parts.contains(caption)));
     if let Some(tally) = &node.tally {
         parts.push(tally_text(tally, lang));
     }

@@ -63,8 +63,19 @@ pub trait Acceptors<P: Protocol = Self> {
     /// the same proposal.
     fn is_chosen_by(&self, acceptors: NodeSet) -> bool;
 
-    /// Describes the promise by which the node refuses lower-numbered proposals, if it has made one.
-    fn promise(&self, durable: &P::Durable) -> Option<LocalizedMsg>;
+    /// Returns what the node has promised, accepted and learned.
+    fn acceptor_state(&self, durable: &P::Durable) -> AcceptorState;
+}
+
+/// What an acceptor shows beside its value. Proposal numbers are formatted, as in "(2,5)".
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct AcceptorState {
+    /// The number below which the node refuses proposals.
+    pub promised: Option<LocalizedMsg>,
+    /// The number of the proposal that it has accepted, while it does not know the outcome.
+    pub accepted: Option<LocalizedMsg>,
+    /// The node knows that its value is chosen, and no later value can replace it.
+    pub has_learned: bool,
 }
 
 /// Nodes extend a tree of blocks, which the stage draws.

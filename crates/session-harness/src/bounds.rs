@@ -156,12 +156,13 @@ impl<'a> RenderedStage<'a> {
                     | Throughput
                     | Warning
             ) || group.kind == Body && !is_node;
-            let (true, Some(Shape::Path(Outline::Rect(bounds, _), _))) =
-                (is_box, group.shapes.first())
-            else {
-                continue;
-            };
             let texts: Vec<_> = texts(group).collect();
+            let bounds = match group.shapes.first() {
+                Some(Shape::Path(Outline::Rect(bounds, _), _)) if is_box => *bounds,
+                // The label of a row of the logs has no box.
+                Some(Shape::Text { .. }) if group.kind == OuterNote => texts[0].1.inflate(0.1),
+                _ => continue,
+            };
             for (index, (text, rect)) in texts.iter().enumerate() {
                 if text.ends_with('…') && *text != "…" || !bounds.contains_rect(*rect) {
                     problems.push(format!("“{text}” does not fit"));
@@ -375,6 +376,11 @@ impl<'a> RenderedStage<'a> {
             let is_justified = match paint.fill {
                 ColorToken::Panel | ColorToken::Background => true,
                 _ if node.status == NodeStatus::Down => false,
+                ColorToken::SuccessSoft | ColorToken::RivalSoft
+                    if node.labels.learned.is_some() =>
+                {
+                    true
+                }
                 ColorToken::Success => !is_undecided && own.any(Tally::is_decision),
                 ColorToken::Accent | ColorToken::Rival => own.next().is_some(),
                 ColorToken::Danger => node.is_byzantine() && own.next().is_some(),

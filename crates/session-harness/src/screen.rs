@@ -7,7 +7,7 @@ use quorate_core::ids::Endpoint;
 use quorate_core::key;
 use quorate_render::layout::{Arrangement, StageLayout};
 use quorate_render::picture::{ColorToken, Shape};
-use quorate_render::stage::{GroupKind, GroupOwner, ShapeGroup};
+use quorate_render::stage::{self, GroupKind, GroupOwner, ShapeGroup};
 use quorate_session::badge::Badge;
 use quorate_session::{Panel, Selection, Session, View};
 use quorate_sim::scenario::file::LayoutName;
@@ -123,7 +123,9 @@ fn stage(session: &Session, area: DrawingArea, has_unused_clients: bool) -> Vec<
     ] = [const { Vec::new() }; 5];
     let mut nodes = BTreeMap::new();
     for group in &groups {
-        let words: Vec<&str> = texts(group).map(|(text, _)| text).collect();
+        let mut words: Vec<&str> = texts(group).map(|(text, _)| text).collect();
+        // The crown takes the place of the word for the leader.
+        words.extend((group.kind == GroupKind::Badge(stage::Badge::Leader)).then_some("crown"));
         let Some((last, others)) = words.split_last() else {
             continue;
         };

@@ -6,6 +6,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::Protocol as _;
+use quorate_protocol_api::extensions::AcceptorState;
 use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::tally::Subject;
 use quorate_protocol_api::view_model::{NodeViewModel, ProtocolInfo, RoleKind, TallyView};
@@ -13,9 +14,11 @@ use quorate_run::countdowns::LeaseCountdown;
 use quorate_run::tallies::Tallies;
 use quorate_run::{RequestState, Run};
 
+use crate::count::Hue;
 use crate::node::shows_key;
 use crate::outcome::is_discarded_copy;
 use crate::spotlight::Spotlight;
+use crate::wording::Wordings;
 
 /// The labels of one node.
 #[derive(Clone, PartialEq, Debug)]
@@ -23,16 +26,17 @@ pub struct NodeLabels {
     /// The role that the node believes it has.
     pub role: LocalizedMsg,
     pub term: Option<LocalizedMsg>,
-    /// The node's highest promise. Present only in manual mode, where the user needs it to decide
-    /// which message to deliver.
-    pub promise: Option<LocalizedMsg>,
+    /// Present if the protocol's nodes are acceptors.
+    pub acceptor: Option<AcceptorState>,
     /// Whom the node has voted for, while that election is open or on the stage. The longest wording
     /// comes first.
     pub vote: Vec<LocalizedMsg>,
     /// The value that the node has applied, preferably for the key of the latest request.
     pub value: Option<LocalizedMsg>,
-    /// The key of `value`.
-    pub key: Option<Key>,
+    /// The write of `value`.
+    pub applied: Option<Command>,
+    /// The color of that value, if the node is an acceptor that has learned it for good.
+    pub learned: Option<Hue>,
     /// The node has learned that `value` is decided, and no other value was decided in its place.
     pub is_decided: bool,
     pub write: Option<UnappliedWrite>,
@@ -56,9 +60,25 @@ impl NodeLabels {
         matches!(self.write, Some(UnappliedWrite::Undecided(_)))
     }
 
-    /// Returns what every node shows, whatever its role.
-    pub fn details(&self) -> impl Iterator<Item = &LocalizedMsg> {
-        self.term.iter().chain(&self.promise)
+    /// Returns what an acceptor has accepted or learned, and then what it has promised.
+    pub fn acceptor_notes(&self) -> impl Iterator<Item = Wordings> {
+        let learned = self.learned.map(|_| vec![msg!("stage.learned")]);
+        let accepted = self.acceptor.iter().flat_map(|it| &it.accepted);
+        let accepted = accepted.filter(|_| self.is_undecided()).map(|number| {
+            vec![
+                msg!("stage.accepted", number = number.clone()),
+                msg!("stage.accepted.short", number = number.clone()),
+            ]
+        });
+        accepted.chain(learned).chain(self.promise_note())
+    }
+
+    pub fn promise_note(&self) -> Option<Wordings> {
+        let number = self.acceptor.as_ref()?.promised.as_ref()?;
+        Some(vec![
+            msg!("stage.promised", number = number.clone()),
+            msg!("stage.promised.short", number = number.clone()),
+        ])
     }
 }
 
@@ -116,18 +136,17 @@ impl NodeLabeler<'_> {
         let lost = || self.lost_write(node).map(UnappliedWrite::Lost);
         let (stored, write) = self.stored_write(node, view).unzip();
         let rival = self.spotlight.pair.as_ref().and_then(|it| it.rival_write);
+        let acceptors = run.protocol().extensions().acceptors;
+        let acceptor = acceptors.map(|it| it.acceptor_state(durable));
+        let learned = applied.filter(|_| acceptor.as_ref().is_some_and(|it| it.has_learned));
         NodeLabels {
             role: view.role.clone(),
             term: self.term_label(node),
-            promise: run
-                .protocol()
-                .extensions()
-                .acceptors
-                .filter(|_| run.is_manual())
-                .and_then(|acceptors| acceptors.promise(durable)),
+            acceptor,
             vote: self.vote(node, view).unwrap_or_default(),
             value: applied.map(|command| msg!("value.command", command = command)),
-            key: applied.and_then(|command| command.key()),
+            applied,
+            learned: learned.map(|write| self.decided_hue(write)),
             is_decided: applied.is_some_and(|command| self.is_decided(command)),
             write: write.or_else(lost),
             holds_rival: stored.is_some() && stored == rival,
@@ -139,8 +158,31 @@ impl NodeLabeler<'_> {
     /// receive, or if nodes have decided conflicting values.
     fn is_decided(&self, write: Command) -> bool {
         let has_decisions = self.info.voters_learn_outcome && self.info.counting.is_some();
-        let violations = self.run.cursor().monitor.violations();
-        has_decisions && !violations.iter().any(|it| is_disputed(write, &it.kind))
+        has_decisions && !self.conflicts().any(|both| both.contains(&write))
+    }
+
+    /// Of two values that were decided for one slot, the second is the rival.
+    fn decided_hue(&self, write: Command) -> Hue {
+        if self
+            .conflicts()
+            .any(|[first, second]| second == write && first != write)
+        {
+            Hue::Rival
+        } else {
+            Hue::Committed
+        }
+    }
+
+    /// Returns the pairs of commands that were decided for the same slot.
+    fn conflicts(&self) -> impl Iterator<Item = [Command; 2]> {
+        let violations = self.run.cursor().monitor.violations().iter();
+        violations.filter_map(|violation| match &violation.kind {
+            ViolationKind::Disagreement { first, second, .. }
+            | ViolationKind::LearnersDisagree { first, second, .. } => {
+                Some([first.value.command, second.value.command])
+            }
+            _ => None,
+        })
     }
 
     fn term_label(&self, node: NodeId) -> Option<LocalizedMsg> {
@@ -237,15 +279,5 @@ impl NodeLabeler<'_> {
             Command::Write { key, value } => self.run.local_value(node, key) == Some(value),
             _ => false,
         }
-    }
-}
-
-fn is_disputed(write: Command, violation: &ViolationKind) -> bool {
-    match violation {
-        ViolationKind::Disagreement { first, second, .. }
-        | ViolationKind::LearnersDisagree { first, second, .. } => {
-            [first, second].iter().any(|it| it.value.command == write)
-        }
-        _ => false,
     }
 }

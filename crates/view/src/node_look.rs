@@ -1,6 +1,7 @@
 //! Decides how a node looks beside the counts on show: its fill, and the remark that explains it.
 //!
-//! Every layout and every export calls [`ClusterView::node_look`], so one instant looks the same in all.
+//! Every layout and every export calls [`ClusterView::node_look`], so one instant looks the same in all. The logs
+//! leave the colors to their cells.
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
@@ -22,6 +23,8 @@ pub struct NodeLook {
     pub split_rim: Option<[Hue; 2]>,
     /// The node's part in the counts, such as "voted late". Empty if the fill says it all.
     pub remark: Wordings,
+    /// The remark only says that a committed value has replaced the node's.
+    pub is_behind: bool,
 }
 
 /// The meaning of a node's fill. The first variant that applies wins.
@@ -42,7 +45,7 @@ pub enum NodeFill {
     Undecided,
     /// The same for the later of two values that compete for one slot.
     UndecidedRival,
-    /// The node has a count's value, or has voted for it, but was not counted.
+    /// The node has a count's value, has voted for it or has learned a chosen value, but was not counted.
     Uncounted(Hue),
     Neutral,
 }
@@ -68,6 +71,7 @@ impl ClusterView {
                 .find_map(|part| part.counted_fill())
                 .or(node.labels.holds_rival.then_some(NodeFill::UndecidedRival))
                 .or(node.labels.is_undecided().then_some(NodeFill::Undecided))
+                .or(node.labels.learned.map(NodeFill::Uncounted))
                 .or_else(|| parts().find_map(|part| part.uncounted_fill()))
                 .unwrap_or(NodeFill::Neutral),
         };
@@ -86,6 +90,7 @@ impl ClusterView {
         NodeLook {
             fill,
             split_rim: self.split_rim(node, counts),
+            is_behind: is_old && remark.is_none(),
             remark: remark
                 .or_else(|| is_old.then(|| vec![msg!("stage.old")]))
                 .unwrap_or_default(),
@@ -111,12 +116,8 @@ impl Count {
         let key = self.attempt.tally.subject.command().and_then(|it| it.key());
         let mut older = self.older_writes.iter();
         self.hue == Hue::Committed
-            && older.any(|write| write.key() == key && shows_value(node, *write))
+            && older.any(|write| write.key() == key && node.labels.applied == Some(*write))
     }
-}
-
-fn shows_value(node: &NodeDetail, write: Command) -> bool {
-    node.labels.value == Some(msg!("value.command", command = write))
 }
 
 /// One node's part in one count.
@@ -159,7 +160,7 @@ impl<'a> Part<'a> {
             Command::Write { key, value } | Command::CompareAndSwap { key, to: value, .. }
                 if node.standing != Standing::Witness =>
             {
-                shows_value(node, Command::Write { key, value })
+                node.labels.applied == Some(Command::Write { key, value })
                     && !self.count.traffic.without_entry.contains(node.id)
             }
             _ => matches!(self.count.vote(node.id), Vote::Yes | Vote::Late) && has_committed(),
@@ -176,6 +177,8 @@ impl<'a> Part<'a> {
                 Some(NodeFill::Equivocator)
             }
             Some(write) => self.has_applied(write).then_some(NodeFill::Counted(hue)),
+            // An acceptor that has learned a value keeps its color.
+            None if self.node.labels.learned.is_some() => None,
             None if is_outdated => Some(NodeFill::Outdated(hue)),
             None => Some(NodeFill::Counted(hue)),
         }
@@ -225,6 +228,8 @@ impl<'a> Part<'a> {
                 return None;
             }
             Vote::No if self.is_for_other_value() => msg!("flow.other_value"),
+            // The node's status says that it votes no.
+            Vote::No if is_vote && self.node.is_refusing => return None,
             Vote::No if is_vote => msg!("stage.voted_no"),
             Vote::No => msg!("stage.said_no"),
             Vote::Late if is_vote => msg!("stage.voted_late"),
@@ -251,11 +256,10 @@ impl<'a> Part<'a> {
             return None;
         };
         let key = tally.subject.command()?.key()?;
-        let value =
-            value.map(|value| msg!("value.command", command = Command::Write { key, value }));
-        let labels = &self.node.labels;
-        if labels.key.is_none_or(|shown| shown == key) && value != labels.value {
-            let value = value.unwrap_or(msg!("flow.empty"));
+        let replied = value.map(|value| Command::Write { key, value });
+        let applied = self.node.labels.applied;
+        if applied.is_none_or(|shown| shown.key() == Some(key)) && replied != applied {
+            let value = replied.map_or(msg!("flow.empty"), LocalizedMsg::from);
             return Some(vec![
                 msg!("stage.was.when_asked", value = value.clone()),
                 msg!("stage.was", value = value),

@@ -117,8 +117,8 @@ fn hidden_layers_leave_the_screen_until_the_student_takes_over() {
         json!({"layout": "ring", "hide": []}),
     )));
     for (layer, word) in [
-        ("terms", "leader, term"),
-        ("roles", "leader,"),
+        ("terms", ", term "),
+        ("roles", "crown"),
         ("status", "Make your guess"),
     ] {
         let hidden = screen(&mut open(&lesson_with(

@@ -8,8 +8,8 @@ use quorate_core::op::{AdminCommand, Command, Key, LogCommand, RequestId};
 use super::{Adapter, DynProtocol, DynTimer, DynValue, Erasable};
 use crate::doubt::KeyReport;
 use crate::extensions::{
-    Acceptors, Blockchain, Broadcasts, ChainView, Extensions, Leadership, Leases, OpenVotes,
-    Refusals, ReplicaSets, SourceView, Timing, UserProgram, Versions,
+    AcceptorState, Acceptors, Blockchain, Broadcasts, ChainView, Extensions, Leadership, Leases,
+    OpenVotes, Refusals, ReplicaSets, SourceView, Timing, UserProgram, Versions,
 };
 use crate::fields::{InspectorField, ListFields};
 use crate::inspect::{Inspect, LogTransfer, LogView, MessageReport, NodeReport};
@@ -214,7 +214,7 @@ const IS_LISTED: &str = "an adapter offers only the extensions of its protocol";
 forward_extension! {
     impl Acceptors in acceptors {
         fn is_chosen_by(acceptors: NodeSet) -> bool;
-        fn promise(durable: &DynValue => get) -> Option<LocalizedMsg>;
+        fn acceptor_state(durable: &DynValue => get) -> AcceptorState;
     }
     impl Blockchain in blockchain {
         fn chain_view<'a>(me: NodeId, durable: &'a DynValue => get, volatile: &'a DynValue => get)

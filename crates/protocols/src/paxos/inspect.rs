@@ -217,9 +217,9 @@ pub(super) fn accepted_label((ballot, log_command): AcceptedValue) -> LocalizedM
     msg!("paxos.in_ballot", ballot = ballot.label(), value = label)
 }
 
-/// Formats an acceptor's promise, or returns `None` before its first.
-pub(super) fn promise_label(promised: Ballot) -> Option<LocalizedMsg> {
-    (promised > Ballot::NONE).then(|| msg!("paxos.caption.promised", ballot = promised.label()))
+/// Formats the number that an acceptor has promised, or returns `None` before its first promise.
+pub(super) fn promised_number(promised: Ballot) -> Option<LocalizedMsg> {
+    (promised > Ballot::NONE).then(|| promised.label())
 }
 
 /// Returns the words that Paxos Made Simple has for a property.

@@ -162,12 +162,19 @@ impl Graph<'_> {
             Some(msg!("stage.node", node = node.id)),
             node.labels.value.clone(),
             pending,
-            remark,
         ];
+        let acceptor = node.labels.acceptor_notes();
+        let notes = acceptor.filter_map(|wordings| wordings.into_iter().next());
+        let lines: Vec<_> = lines
+            .into_iter()
+            .flatten()
+            .chain(notes)
+            .chain(remark)
+            .collect();
         self.add_box(
             &node_id(node.id),
             ["{", "}"],
-            lines.iter().flatten(),
+            lines.iter(),
             look.fill.into(),
         );
     }

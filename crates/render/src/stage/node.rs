@@ -14,14 +14,16 @@ use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_view::count::Count;
 use quorate_view::load::NodeLoadView;
-use quorate_view::{ClusterView, Layer, NodeDetail, Standing};
+use quorate_view::{ClusterView, Layer, NodeDetail, NodeFill, NodeLook, Standing};
 
-use super::marks::{NodeForm, NodeMark, NodeText, Note, centered_text, strike_through};
+use super::marks::{
+    NodeForm, NodeMark, NodeText, Note, centered_text, strike_through, styled_text,
+};
 use super::{Badge, Focus, GroupKind, GroupOwner, ShapeGroup, blocktree, keys, load};
-use crate::geometry::Rect;
 use crate::geometry::outline::Outline;
+use crate::geometry::{Rect, point};
 use crate::layout::{NOTE_HEIGHT, StageLayout};
-use crate::picture::{ColorToken, Paint, Shape};
+use crate::picture::{Anchor, ColorToken, Paint, Shape, TextStyle};
 use crate::text_metrics::{first_fitting, text_width};
 
 const LABEL_PADDING: f64 = 6.0;
@@ -52,7 +54,7 @@ impl NodePainter<'_> {
     /// Returns the node's groups, starting with its body.
     pub(super) fn draw(&self, node: &NodeDetail) -> Vec<ShapeGroup> {
         let disc = self.layout.nodes[node.id.index()];
-        let look = self.cluster.node_look(node, self.counts);
+        let look = self.look(node);
         let diamond = self.layout.diamond(node.id);
         let mut text = self.text(node, &look);
         let beside = self.take_words_for_row(node, &mut text);
@@ -97,6 +99,25 @@ impl NodePainter<'_> {
         groups
     }
 
+    /// Beside the logs, the colors belong to the cells. A node's own would say the same less precisely.
+    fn look(&self, node: &NodeDetail) -> NodeLook {
+        let mut look = self.cluster.node_look(node, self.counts);
+        if self.layout.log_grid.is_some() {
+            look.split_rim = None;
+            // The row shows what the node lacks, and "old" would seem to be about a change of membership.
+            if look.is_behind {
+                look.remark.clear();
+            }
+            if !matches!(
+                look.fill,
+                NodeFill::Absent | NodeFill::Down | NodeFill::Saturated
+            ) {
+                look.fill = NodeFill::Neutral;
+            }
+        }
+        look
+    }
+
     /// Returns whether the node is in a row of the logs that has room for a label beside it.
     pub(super) fn has_row_label(&self, node: &NodeDetail) -> bool {
         self.layout.log_grid.is_some() && self.layout.notes[node.id.index()].is_some()
@@ -113,7 +134,6 @@ impl NodePainter<'_> {
         if first.is_empty() && node.status != NodeStatus::Up && !notes.is_empty() {
             first = notes.remove(0).wordings;
         }
-        text.name_with_role.clear();
         let term = take(&mut text.filler);
         let both = first
             .last()
@@ -208,14 +228,18 @@ impl NodePainter<'_> {
         let texts = joined.chain(first.wordings.clone()).collect();
         let x = self.layout.nodes[node.id.index()].center.x;
         let label = Label::fit(texts, NOTE_FONT_SIZE, place, x)?;
-        let (kind, paint, ink) = if is_played {
+        let (kind, mut shapes) = if is_played {
             let paint = Paint::fill(ColorToken::Foreground);
-            (GroupKind::PlayerLabel, paint, ColorToken::Background)
+            let shapes = label.shapes(paint, ColorToken::Background);
+            (GroupKind::PlayerLabel, shapes.to_vec())
+        } else if self.has_row_label(node) {
+            (GroupKind::OuterNote, vec![label.plain_text()])
         } else {
-            (GroupKind::OuterNote, LABEL_PAINT, ColorToken::Foreground)
+            let shapes = label.shapes(LABEL_PAINT, ColorToken::Foreground);
+            (GroupKind::OuterNote, shapes.to_vec())
         };
-        let mut shapes = label.shapes(paint, ink).to_vec();
-        shapes.extend(strike_through(&shapes[1]).filter(|_| first.is_struck));
+        let strike = shapes.last().and_then(strike_through);
+        shapes.extend(strike.filter(|_| first.is_struck));
         Some(ShapeGroup::of(node.id, kind, shapes))
     }
 
@@ -305,6 +329,13 @@ impl Label {
         let x = (x - w / 2.0).min(place.right() - w).max(place.x);
         let bounds = Rect { x, w, ..place };
         Some(Label { text, size, bounds })
+    }
+
+    /// Returns the text without its box, at the left.
+    fn plain_text(&self) -> Shape {
+        let style = TextStyle::new(self.size, Anchor::Start, ColorToken::Foreground).halo(0.0);
+        let start = point(self.bounds.x + LABEL_PADDING, self.bounds.center().y);
+        styled_text(start, &self.text, style)
     }
 
     pub(super) fn shapes(&self, paint: Paint, ink: ColorToken) -> [Shape; 2] {

@@ -7,9 +7,9 @@ use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_view::{Layer, NodeDetail, NodeFill, NodeLook, Standing, UnappliedWrite};
 
-use super::down_label;
 use super::marks::{NodeText, Note};
 use super::node::NodePainter;
+use super::{Badge, down_label};
 use crate::text_metrics::shortenings;
 
 /// In a larger cluster, only some nodes would have room for the word "Node", so none has it.
@@ -23,39 +23,41 @@ impl NodePainter<'_> {
         let role = self.role(node).map(|role| self.say(&role));
         let role = role.filter(|role| !name.starts_with(role));
         let role = role.as_deref().map_or_else(Vec::new, shortenings);
-        let with_role = role.iter().flat_map(|role| {
-            [&name, &number].map(|name| {
-                self.say(&msg!(
-                    "stage.with_role",
-                    name = name.as_str(),
-                    role = role.as_str()
-                ))
-            })
-        });
+        // Below a diamond, a tag would lie across its edge. In a load test, the queue takes that place.
+        let has_tag_place = self.layout.notes[node.id.index()].is_some()
+            && self.layout.diamond(node.id).is_none()
+            && self.cluster.load.is_none();
         let mut text = NodeText {
-            name_with_role: with_role.collect(),
             name: vec![name],
             number,
             role,
+            has_tag_place,
             notes: Vec::from_iter(self.status(node).map(|it| self.note(&[it]))),
             ..NodeText::default()
         };
+        if self.layout.log_grid.is_some() {
+            let place = self.cluster.log_facts.place_in_change(node.id);
+            text.notes.extend(place.map(|it| self.note(&it)));
+        }
         // Nothing else matters about a node outside the cluster, unless it disrupts it with elections.
         if node.standing.is_member() || node.view.kind == RoleKind::Candidate {
             self.add_state(&mut text, node, look);
         }
         // Nodes that are too small for a value leave it to the summary of their group.
         let has_room = self.layout.has_room_for_words(node.id);
-        if !has_room || self.cluster.nodes.len() > MAX_NAMED_NODES {
+        // In a row without a label, a note is worth more than the word "Node".
+        let needs_room = self.layout.log_grid.is_some()
+            && !self.has_row_label(node)
+            && text.headline.is_empty()
+            && !text.notes.is_empty();
+        if !has_room || needs_room || self.cluster.nodes.len() > MAX_NAMED_NODES {
             text.name.clear();
-            text.name_with_role.clear();
         }
         if !has_room {
             text.headline.clear();
         } else if text.headline.is_empty() && !text.role.is_empty() && !self.has_row_label(node) {
             // A service or a worker has no value, and its role is all there is to say about it.
             text.headline = std::mem::take(&mut text.role);
-            text.name_with_role.clear();
         }
         text
     }
@@ -94,15 +96,18 @@ impl NodePainter<'_> {
         let undecided = labels.write.as_ref().and_then(UnappliedWrite::label);
         let is_term_first =
             has_election && !matches!(look.fill, NodeFill::Undecided | NodeFill::UndecidedRival);
-        let is_remark_repeated = node.is_refusing && look.remark == [msg!("stage.voted_no")];
         let vote = Some(&labels.vote).filter(|_| self.cluster.shows(Layer::Votes));
-        let mut remarks = [Some(&look.remark).filter(|_| !is_remark_repeated), vote]
-            .into_iter()
-            .flatten();
+        let mut remarks = [Some(&look.remark), vote].into_iter().flatten();
         let remark = remarks.find(|remark| !remark.is_empty());
-        text.notes.extend(remark.map(|remark| self.note(remark)));
-        text.notes
-            .extend(labels.promise.clone().map(|it| self.note(&[it])));
+        let remark = remark.map(|remark| self.note(remark));
+        let numbers = self.acceptor_notes(node).into_iter();
+        // An acceptor's numbers stay in their lines, unless that would leave no place for the remark.
+        if text.has_tag_place && !has_log_beside {
+            text.notes.extend(numbers.chain(remark));
+        } else {
+            text.notes.extend(remark.into_iter().chain(numbers));
+        }
+        text.is_dense = labels.acceptor.is_some() && !has_log_beside;
         text.notes.extend(self.lost_write(node));
         match (term, undecided) {
             // The cells of a log show what the node has stored.
@@ -117,28 +122,34 @@ impl NodePainter<'_> {
                     .extend(undecided.map(|it| self.say(&it)).or(value.clone()));
             }
             (term, Some(undecided)) => {
-                let label = self.say(&undecided);
-                // What precedes a colon, such as the ballot of a value in Paxos, goes into a note.
-                let (origin, stored) = label.rsplit_once([':', '：']).unzip();
-                text.headline = value_wordings(stored.unwrap_or(&label).trim_start());
-                text.filler = match (&labels.value, origin) {
-                    (Some(applied), _) => self.last_decided(applied),
-                    (None, Some(ballot)) => vec![
-                        self.say(&msg!("stage.accepted_under", ballot = ballot)),
-                        ballot.to_owned(),
-                    ],
-                    (None, None) => Vec::from_iter(term),
+                text.headline = value_wordings(&self.say(&undecided));
+                text.filler = match &labels.value {
+                    Some(applied) => self.last_decided(applied),
+                    None => Vec::from_iter(term),
                 };
             }
             (term, None) => {
                 text.headline = value
                     .as_deref()
                     .map_or_else(|| self.no_value(node), value_wordings);
+                text.is_blank = value.is_none() && !text.headline.is_empty();
                 text.filler.extend(term);
             }
         }
-        if labels.write.is_none() {
+        if labels.write.is_none() && labels.acceptor.is_none() {
             self.add_caption(text, node, value.as_deref());
+        }
+    }
+
+    fn acceptor_notes(&self, node: &NodeDetail) -> Vec<Note> {
+        let labels = &node.labels;
+        match node.status {
+            NodeStatus::Down => Vec::new(),
+            // The cells say what it has accepted, and in which round.
+            _ if self.layout.log_grid.is_some() => {
+                Vec::from_iter(labels.promise_note().map(|it| self.note(&it)))
+            }
+            _ => labels.acceptor_notes().map(|it| self.note(&it)).collect(),
         }
     }
 
@@ -239,9 +250,18 @@ impl NodePainter<'_> {
         node.labels.term.as_ref().filter(|_| is_shown)
     }
 
-    /// Returns the node's role, unless it is the one that most nodes have.
+    /// Returns the node's role, unless it is the one that most nodes have, or a box or a crown gives it.
     fn role(&self, node: &NodeDetail) -> Option<LocalizedMsg> {
         let role = node.labels.role.clone();
+        let is_in_focus = [self.focus.selected, self.focus.played].contains(&Some(node.id));
+        let chart = self
+            .layout
+            .flow
+            .as_ref()
+            .and_then(|it| it.chart_of(node.id));
+        let has_box =
+            chart.is_some_and(|it| it.routing.has_role && it.routing.collector == Some(node.id));
+        let has_crown = Badge::for_node(node, self.cluster) == Some(Badge::Leader);
         match node.view.kind {
             _ if node.status == NodeStatus::Down => None,
             // In a load test, every node coordinates some request.
@@ -249,7 +269,6 @@ impl NodePainter<'_> {
             _ if !self.cluster.shows(Layer::Roles) => None,
             kind if !node.standing.is_member() && kind != RoleKind::Candidate => None,
             RoleKind::Follower | RoleKind::Voted => {
-                let is_in_focus = [self.focus.selected, self.focus.played].contains(&Some(node.id));
                 // Where services do part of the work, the other nodes are not replicas either.
                 let is_specialized = node.is_service
                     || !node.stores_data
@@ -257,11 +276,12 @@ impl NodePainter<'_> {
                     || !self.cluster.unlinked_groups.is_empty();
                 (is_in_focus || is_specialized).then_some(role)
             }
+            _ if has_box => None,
             // Without a count, the stage says only what the node believes.
             _ if node.is_stale_leader && !self.counts.is_empty() => {
                 Some(msg!("flow.role.stale", role = role))
             }
-            _ => Some(role),
+            _ => (is_in_focus || !has_crown).then_some(role),
         }
     }
 

@@ -9,7 +9,7 @@ use quorate_render::geometry::outline::Outline;
 use quorate_render::layout::{Arrangement, StageLayout};
 use quorate_render::legend::legend;
 use quorate_render::picture::{ColorToken, Shape};
-use quorate_render::stage::{GroupKind, GroupOwner, NetworkView, StageFrame};
+use quorate_render::stage::{Badge, GroupKind, GroupOwner, NetworkView, StageFrame};
 use quorate_render::viewport::Viewport;
 use quorate_run::{Run, catalog};
 use quorate_sim::action::Action;
@@ -431,9 +431,11 @@ fn hidden_roles_and_terms_are_on_no_label_of_a_node() {
                     matches!(it.owner, GroupOwner::Endpoint(Endpoint::Node(_)))
                         || it.kind == GroupKind::Summary
                 });
-                texts(labels.flat_map(|it| &it.shapes))
-                    .join("|")
-                    .contains(word)
+                let has_crown = groups
+                    .iter()
+                    .any(|it| it.kind == GroupKind::Badge(Badge::Leader));
+                let words = texts(labels.flat_map(|it| &it.shapes)).join("|");
+                words.contains(word) || layer == Layer::Roles && has_crown
             };
             assert!(is_shown(&[]), "{word} with {nodes} nodes");
             assert!(!is_shown(&[layer]), "{word} with {nodes} nodes");

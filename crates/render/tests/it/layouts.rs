@@ -63,7 +63,8 @@ fn compare_fills(run: &mut Run, steps: usize) -> Vec<ColorToken> {
         if spotlight.attempts.len() == 1 && spotlight.pair.is_none() {
             let [flow, ring, logs] = [LayoutName::Chart, LayoutName::Ring, LayoutName::Logs]
                 .map(|layout| fills(&frame(run, layout)));
-            assert_eq!([&flow, &logs], [&ring; 2], "{:?}", run.position());
+            assert_eq!(flow, ring, "{:?}", run.position());
+            assert_eq!(logs, [ColorToken::Panel; 5], "{:?}", run.position());
             seen.extend(ring);
         }
     }
@@ -71,7 +72,7 @@ fn compare_fills(run: &mut Run, steps: usize) -> Vec<ColorToken> {
 }
 
 #[test]
-fn node_has_the_same_fill_in_every_layout() {
+fn node_has_the_same_fill_in_flow_and_on_the_ring_and_none_beside_its_log() {
     let (mut run, _) = run_with_write("raft");
     assert!(compare_fills(&mut run, 60).contains(&ColorToken::Success));
 

@@ -118,10 +118,11 @@ impl PanelData {
                 node.labels = NodeLabels {
                     role: msg!("play.unknown_state"),
                     term: None,
-                    promise: None,
+                    acceptor: None,
                     vote: Vec::new(),
                     value: Some(msg!("play.unknown_state")),
-                    key: None,
+                    applied: None,
+                    learned: None,
                     is_decided: false,
                     write: None,
                     holds_rival: false,

@@ -251,7 +251,7 @@ impl<'a> ChartBuilder<'a> {
     }
 
     /// Returns the role in which a node has counted, which it may have lost since.
-    fn collector_role(&self, node: NodeId) -> Option<LocalizedMsg> {
+    pub(super) fn collector_role(&self, node: NodeId) -> Option<LocalizedMsg> {
         let role = self.cluster.vocabulary.leader;
         let has_leader = self.cluster.has_leader;
         let is_in_charge = match self.tally() {

@@ -21,6 +21,8 @@ use crate::{ClusterView, Layer, NodeDetail};
 pub struct Routing {
     /// The node in the collector's box.
     pub collector: Option<NodeId>,
+    /// That box gives the node's role.
+    pub has_role: bool,
     /// The node whose links the edges stand for, even while that box is empty.
     pub hub: Option<NodeId>,
     /// The nodes without data, such as a controller. They have edges only in an election.
@@ -83,6 +85,7 @@ impl ClusterView {
         }
         Some(Routing {
             collector,
+            has_role: collector.is_some_and(|node| chart.collector_role(node).is_some()),
             hub: collector.or_else(|| self.next_contact(side)),
             cut_off: chart.cut_off(),
             client: chart.request().map(|request| request.outcome.id.client),

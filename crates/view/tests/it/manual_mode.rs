@@ -138,16 +138,18 @@ fn count_of_delivered_vote_is_that_after_its_event() {
 #[test]
 fn acceptor_shows_its_promise_and_what_it_has_accepted() {
     let nodes = cluster_view(&majority_not_chosen(11_000)).nodes.into_iter();
-    let labels = nodes.map(|node| match node.labels.write {
-        Some(UnappliedWrite::Undecided(accepted)) => {
-            [node.labels.promise.clone().unwrap(), accepted].map(|label| render(&label, Lang::En))
-        }
-        write => panic!("{write:?}"),
+    let labels = nodes.map(|node| {
+        let Some(UnappliedWrite::Undecided(value)) = &node.labels.write else {
+            panic!("{:?}", node.labels.write);
+        };
+        let notes = node.labels.acceptor_notes().map(|it| it[0].clone());
+        let lines = [value.clone()].into_iter().chain(notes);
+        Vec::from_iter(lines.map(|line| render(&line, Lang::En)))
     });
     let expected = [
-        ["promised (3,3)", "(1,1): x = 1"],
-        ["promised (2,2)", "(2,2): x = 2"],
-        ["promised (3,3)", "(3,3): x = 1"],
+        ["x = 1", "accepted (1,1)", "promised (3,3)"],
+        ["x = 2", "accepted (2,2)", "promised (2,2)"],
+        ["x = 1", "accepted (3,3)", "promised (3,3)"],
     ];
     assert_eq!(labels.collect::<Vec<_>>(), expected);
 }

@@ -5,7 +5,7 @@ use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
 use quorate_core::{key, msg};
-use quorate_protocol_api::extensions::Acceptors;
+use quorate_protocol_api::extensions::{AcceptorState, Acceptors};
 use quorate_protocol_api::inspect::{
     BACKGROUND, Inspect, LogTransfer, LogView, MessageReport, NodeReport,
 };
@@ -16,7 +16,9 @@ use quorate_protocol_api::{PropertyId, message_report, phase};
 use super::{Durable, Message, MultiPaxos, Timer, Volatile};
 use crate::common::slots::decided_transfer;
 use crate::paxos::MAX_ELECTION_PERCENT;
-use crate::paxos::inspect::{ACCEPT, CHOSEN, ELECT, accepted_label, promise_label, property_text};
+use crate::paxos::inspect::{
+    ACCEPT, CHOSEN, ELECT, accepted_label, promised_number, property_text,
+};
 
 impl Inspect for MultiPaxos {
     fn info(&self) -> ProtocolInfo {
@@ -162,8 +164,17 @@ impl Acceptors for MultiPaxos {
         self.0.is_phase2_quorum(acceptors)
     }
 
-    fn promise(&self, durable: &Durable) -> Option<LocalizedMsg> {
-        promise_label(durable.promised)
+    fn acceptor_state(&self, durable: &Durable) -> AcceptorState {
+        let open_writes = durable
+            .log
+            .entries_from(durable.log.applied_end())
+            .filter(|(_, entry)| !entry.decided && entry.log_command.command.is_write());
+        AcceptorState {
+            promised: promised_number(durable.promised),
+            accepted: open_writes.last().map(|(_, entry)| entry.ballot.label()),
+            // A later slot can replace any value.
+            has_learned: false,
+        }
     }
 }
 

@@ -5,15 +5,16 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Key, LogCommand};
 use quorate_core::{key, msg};
-use quorate_protocol_api::extensions::Acceptors;
+use quorate_protocol_api::extensions::{AcceptorState, Acceptors};
 use quorate_protocol_api::inspect::{Inspect, MessageReport, NodeReport};
 use quorate_protocol_api::labels::DecisionLabels;
 use quorate_protocol_api::view_model::{Phase, ProtocolInfo, RoleKind};
 use quorate_protocol_api::{PropertyId, Slot, message_report, phase};
 
 use super::{Durable, Instance, Message, ProposerPhase, SinglePaxos, Timer, Volatile};
+use crate::paxos::Ballot;
 use crate::paxos::inspect::{
-    ACCEPT, CHOSEN, PREPARE, accepted_label, promise_label, property_text,
+    ACCEPT, CHOSEN, PREPARE, accepted_label, promised_number, property_text,
 };
 
 impl Inspect for SinglePaxos {
@@ -51,20 +52,19 @@ impl Inspect for SinglePaxos {
     }
 
     fn undecided_vote(&self, durable: &Durable) -> Option<(LogCommand, LocalizedMsg)> {
-        let mut instances = durable.instances.iter();
-        let accepted =
-            instances.find_map(|instance| instance.accepted.filter(|_| instance.chosen.is_none()));
-        accepted.map(|accepted @ (_, value)| (value, accepted_label(accepted)))
+        let (_, value) = open_instance(durable)?.accepted?;
+        Some((value, value.command.into()))
     }
 
     fn describe_node(&self, _: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport {
         let mut proposals = volatile.proposals.values();
         let is_proposing = proposals.any(|proposal| proposal.phase != ProposerPhase::BackOff);
         // Decided keys need no caption, because the default caption shows the stored value.
-        let accepted = latest_undecided(durable).and_then(|instance| instance.accepted);
-        let caption = accepted
-            .map(accepted_label)
-            .or_else(|| self.promise(durable));
+        let accepted = open_instance(durable).and_then(|instance| instance.accepted);
+        let caption = accepted.map(accepted_label).or_else(|| {
+            let ballot = promised_number(open_instance(durable)?.promised)?;
+            Some(msg!("paxos.caption.promised", ballot = ballot))
+        });
         let (role, kind) = match accepted {
             _ if is_proposing => (msg!("role.proposer"), RoleKind::Coordinator),
             _ if !volatile.proposals.is_empty() => {
@@ -162,16 +162,28 @@ impl Acceptors for SinglePaxos {
         self.0.is_phase2_quorum(acceptors)
     }
 
-    fn promise(&self, durable: &Durable) -> Option<LocalizedMsg> {
-        promise_label(latest_undecided(durable)?.promised)
+    fn acceptor_state(&self, durable: &Durable) -> AcceptorState {
+        match open_instance(durable) {
+            Some(instance) => AcceptorState {
+                promised: promised_number(instance.promised),
+                accepted: instance.accepted.map(|(ballot, _)| ballot.label()),
+                has_learned: false,
+            },
+            None => AcceptorState {
+                has_learned: durable.instances.iter().any(|it| it.chosen.is_some()),
+                ..AcceptorState::default()
+            },
+        }
     }
 }
 
-/// Returns the instance with the highest promise among those whose chosen value the node does not know.
-fn latest_undecided(durable: &Durable) -> Option<&Instance> {
-    let instances = durable.instances.iter();
-    let undecided = instances.filter(|instance| instance.chosen.is_none());
-    undecided.max_by_key(|instance| instance.promised)
+/// Returns an instance in which the node has taken part without learning the outcome. It prefers one with an
+/// accepted value, and then the highest promise.
+fn open_instance(durable: &Durable) -> Option<&Instance> {
+    let has_taken_part = |it: &&Instance| it.accepted.is_some() || it.promised > Ballot::NONE;
+    let instances = durable.instances.iter().filter(has_taken_part);
+    let open = instances.filter(|instance| instance.chosen.is_none());
+    open.max_by_key(|instance| (instance.accepted.is_some(), instance.promised))
 }
 
 impl DecisionLabels for SinglePaxos {

@@ -64,9 +64,11 @@ impl Fill {
     /// Returns the color of text on this fill.
     pub(crate) fn ink(self) -> ColorToken {
         match self {
-            Fill::Empty | Fill::Pale(_) | Fill::Outlined(_) => ColorToken::Foreground,
+            Fill::Empty | Fill::Pale(_) | Fill::Outlined(_) | Fill::Hatched => {
+                ColorToken::Foreground
+            }
             Fill::Solid(_) => ColorToken::Background,
-            Fill::Hatched | Fill::Absent => ColorToken::Muted,
+            Fill::Absent => ColorToken::Muted,
         }
     }
 

@@ -9,16 +9,35 @@ use crate::layout::flow::DiamondSize;
 use crate::picture::{Anchor, ColorToken, Paint, Shape, TextStyle};
 use crate::text_metrics::{MIN_FONT_SIZE, first_fitting, text_width};
 
-/// The font sizes of the name, the headline and a note: relative to half the node's height, and at most.
-const NAME_SIZE: (f64, f64) = (0.31, 17.0);
-const HEADLINE_SIZE: (f64, f64) = (0.42, 23.0);
-const NOTE_SIZE: (f64, f64) = (0.28, 15.0);
+const FONT_SIZES: FontSizes = FontSizes {
+    name: (0.31, 17.0),
+    headline: (0.42, 23.0),
+    note: (0.28, 15.0),
+};
+/// The sizes that leave room for four lines.
+const DENSE_FONT_SIZES: FontSizes = FontSizes {
+    name: (0.27, 15.0),
+    headline: (0.38, 21.0),
+    note: (0.235, 13.0),
+};
+/// The size of a number that takes the place of the name.
+const NUMBER_SIZE: (f64, f64) = (0.55, 23.0);
 const LINE_SPACING: f64 = 1.1;
 const MAX_NOTES: usize = 2;
 /// The space between the ends of a line of text and the rim, for both ends together.
 const RIM_CLEARANCE: f64 = 3.0;
 /// The width of the halo that keeps text legible on hatching.
 const HATCH_HALO: f64 = 5.0;
+const HATCH_OPACITY: f64 = 0.3;
+/// The farthest that the text in a diamond moves up.
+const MAX_LIFT: f64 = 6.0;
+
+/// Font sizes: relative to half the node's height, and at most.
+struct FontSizes {
+    name: (f64, f64),
+    headline: (f64, f64),
+    note: (f64, f64),
+}
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct NodeMark {
@@ -49,11 +68,15 @@ pub struct NodeText {
     /// All that a very small node shows.
     pub number: String,
     pub name: Vec<String>,
-    /// The name together with the role.
-    pub name_with_role: Vec<String>,
-    /// The role alone, which becomes the first note if it does not fit beside the name.
+    /// The role, which is the first note unless it can be a tag.
     pub role: Vec<String>,
+    /// There is a place for a tag outside the node.
+    pub has_tag_place: bool,
     pub headline: Vec<String>,
+    /// The headline only says that there is no value, and is small and gray.
+    pub is_blank: bool,
+    /// The node often has two notes, so all its lines are a little smaller.
+    pub is_dense: bool,
     /// The most important note comes first.
     pub notes: Vec<Note>,
     /// A note that is shown only if there is no other, and only if it fits.
@@ -73,7 +96,7 @@ pub struct NodeShapes {
     pub body: Vec<Shape>,
     pub headline: Option<Shape>,
     pub notes: Vec<Shape>,
-    /// The notes for which there is no room inside, followed by the headline if there is none for that either.
+    /// The tag and the notes for which there is no room inside, followed by the headline if there is none for that either.
     pub overflow: Vec<Note>,
 }
 
@@ -90,7 +113,7 @@ impl NodeForm {
     fn half_height(self) -> f64 {
         match self {
             NodeForm::Circle(r) | NodeForm::Square(r) | NodeForm::Hexagon(r) => r,
-            NodeForm::Diamond(size) => (size.height / 2.0).min(size.width / 2.4),
+            NodeForm::Diamond(size) => (size.height / 2.0).min(size.width / 2.15),
         }
     }
 
@@ -140,8 +163,7 @@ impl NodeForm {
 #[derive(Clone, Copy)]
 struct Line<'a> {
     wordings: &'a [String],
-    size: f64,
-    is_bold: bool,
+    style: TextStyle,
 }
 
 impl NodeMark {
@@ -170,31 +192,29 @@ impl NodeMark {
     /// Draws the node with as much of its text inside as fits.
     pub fn draw(&self) -> NodeShapes {
         let text = &self.text;
-        let role = (!text.role.is_empty()).then(|| Note::from(text.role.clone()));
-        let with_role: Vec<Note> = role.into_iter().chain(text.notes.clone()).collect();
+        let note =
+            |wordings: &[String]| (!wordings.is_empty()).then(|| Note::from(wordings.to_vec()));
+        let role = Vec::from_iter(note(&text.role));
+        let filler = Vec::from_iter(note(&text.filler).filter(|_| text.notes.is_empty()));
+        let with_role = [&role[..], &text.notes].concat();
+        let with_filler = [&role[..], &filler].concat();
         let number = std::slice::from_ref(&text.number);
         let name = if text.name.is_empty() {
             number
         } else {
             &text.name
         };
-        let filler = [Note::from(text.filler.clone())];
+        // Each option has the first line, the notes inside, and those that overflow.
         let mut options: Vec<(&[String], &[Note], &[Note])> = Vec::new();
-        if text.notes.is_empty() && !text.filler.is_empty() {
-            let name = if text.role.is_empty() {
-                name
-            } else {
-                &text.name_with_role
-            };
-            options.push((name, &filler, &[]));
+        if text.has_tag_place {
+            options.extend((!filler.is_empty()).then_some((name, &filler[..], &role[..])));
+            options.push((name, &text.notes, &role));
+        } else if !filler.is_empty() {
+            options.push((name, &with_filler, &[]));
         }
-        for left_out in 0..=with_role.len() {
-            for (name, notes) in [(&text.name_with_role[..], &text.notes), (name, &with_role)] {
-                if let Some(inside) = notes.len().checked_sub(left_out) {
-                    let (inside, overflow) = notes.split_at(inside);
-                    options.push((name, inside, overflow));
-                }
-            }
+        for inside in (0..=with_role.len()).rev() {
+            let (inside, overflow) = with_role.split_at(inside);
+            options.push((name, inside, overflow));
         }
         options.push((number, &[], &with_role));
         let fitted = options.into_iter().find_map(|(name, notes, overflow)| {
@@ -230,23 +250,31 @@ impl NodeMark {
         if notes.len() > MAX_NOTES || is_bare_number && headline.is_empty() && notes.is_empty() {
             return None;
         }
-        let line = |wordings, (share, max): (f64, f64), is_bold| Line {
-            wordings,
-            size: (share * self.form.half_height()).clamp(MIN_FONT_SIZE, max),
-            is_bold,
+        let sizes = if self.text.is_dense {
+            DENSE_FONT_SIZES
+        } else {
+            FONT_SIZES
+        };
+        let style = |(share, max): (f64, f64)| {
+            self.style((share * self.form.half_height()).clamp(MIN_FONT_SIZE, max))
         };
         let name_size = if is_bare_number {
-            (0.55, HEADLINE_SIZE.1)
+            NUMBER_SIZE
         } else {
-            NAME_SIZE
+            sizes.name
         };
-        let mut lines = vec![line(name, name_size, true)];
-        lines.extend((!headline.is_empty()).then(|| line(headline, HEADLINE_SIZE, true)));
-        lines.extend(
-            notes
-                .iter()
-                .map(|note| line(&note.wordings, NOTE_SIZE, false)),
-        );
+        let headline_style = match (self.text.is_blank, self.fill) {
+            (false, _) => style(sizes.headline).bold(),
+            (true, Fill::Solid(_)) => style(sizes.note),
+            (true, _) => TextStyle {
+                color: ColorToken::Muted,
+                ..style(sizes.note)
+            },
+        };
+        let line = |wordings, style| Line { wordings, style };
+        let mut lines = vec![line(name, style(name_size).bold())];
+        lines.extend((!headline.is_empty()).then(|| line(headline, headline_style)));
+        lines.extend(notes.iter().map(|it| line(&it.wordings, style(sizes.note))));
         let mut texts = self.stack(&lines)?.into_iter();
         let body = self.body(texts.next()?);
         let headline = (!headline.is_empty()).then(|| texts.next()).flatten();
@@ -264,20 +292,31 @@ impl NodeMark {
 
     /// Sets lines one below another in the middle of the node, or returns `None` if one does not fit.
     fn stack(&self, lines: &[Line]) -> Option<Vec<Shape>> {
-        let height: f64 = lines.iter().map(|line| LINE_SPACING * line.size).sum();
-        let mut top = -height / 2.0;
-        let set = |line: &Line| {
-            let middle = top + LINE_SPACING * line.size / 2.0;
-            top += LINE_SPACING * line.size;
-            let room = self.form.chord(middle.abs() + 0.3 * line.size) - RIM_CLEARANCE;
-            let (text, size) = first_fitting(line.wordings.to_vec(), line.size, room)?;
-            let style = TextStyle {
-                bold: line.is_bold,
-                ..self.style(size)
-            };
-            Some(styled_text(self.center + point(0.0, middle), &text, style))
+        let height: f64 = lines.iter().map(|it| LINE_SPACING * it.style.size).sum();
+        let mut top = -height / 2.0 - self.lift(lines);
+        let set = |&Line { wordings, style }: &Line| {
+            let middle = top + LINE_SPACING * style.size / 2.0;
+            top += LINE_SPACING * style.size;
+            let room = self.form.chord(middle.abs() + 0.3 * style.size) - RIM_CLEARANCE;
+            let (text, size) = first_fitting(wordings.to_vec(), style.size, room)?;
+            let center = self.center + point(0.0, middle);
+            Some(styled_text(center, &text, TextStyle { size, ..style }))
         };
         lines.iter().map(set).collect()
+    }
+
+    /// A long last line moves toward the wide middle of a diamond, until the name is as close to the rim.
+    fn lift(&self, lines: &[Line]) -> f64 {
+        let (NodeForm::Diamond(size), [name, _, .., last]) = (self.form, lines) else {
+            return 0.0;
+        };
+        let width = |line: &Line| {
+            let longest = line.wordings.first();
+            longest.map_or(0.0, |text| text_width(text, line.style.size))
+        };
+        let lift = (width(last) - width(name)) * size.height / size.width / 4.0;
+        // In a small diamond, the name has no room to spare.
+        lift.min(0.06 * size.height).clamp(0.0, MAX_LIFT)
     }
 
     fn large_number(&self) -> Shape {
@@ -295,7 +334,11 @@ impl NodeMark {
 
     fn body(&self, name: Shape) -> Vec<Shape> {
         let r = self.form.half_height();
-        let width = (0.07 * r).clamp(1.2, 1.9);
+        let max_width = match self.form {
+            NodeForm::Diamond(_) => 1.9,
+            _ => 2.4,
+        };
+        let width = (0.07 * r).clamp(1.2, max_width);
         let border = match self.fill {
             Fill::Empty => ColorToken::Muted,
             _ => ColorToken::Inactive,
@@ -307,7 +350,7 @@ impl NodeMark {
         let mut shapes = vec![Shape::Path(self.form.outline(self.center), paint)];
         if self.fill == Fill::Hatched {
             let lines = Outline::Lines(self.form.hatching(self.center));
-            shapes.push(Shape::Path(lines, HATCH_PAINT));
+            shapes.push(Shape::Path(lines, HATCH_PAINT.with_opacity(HATCH_OPACITY)));
         }
         let width = (0.14 * r).clamp(2.0, 6.0);
         let halves = self.split_rim.into_iter().flatten();
@@ -346,7 +389,6 @@ mod tests {
         let mut mark = NodeMark::new(point(0.0, 0.0), r, "1".to_owned(), Fill::Empty);
         mark.text = NodeText {
             name: words("Node 1"),
-            name_with_role: words("1 · leader"),
             role: words("leader"),
             headline: words("x = 10"),
             notes: vec![words("voted late").into()],
@@ -357,8 +399,9 @@ mod tests {
 
     #[test]
     fn role_and_note_are_inside_or_overflow_at_every_size() {
-        for r in 8..60 {
-            let mark = leader(r.into());
+        for (r, has_tag_place) in (8..60).flat_map(|r| [(r, false), (r, true)]) {
+            let mut mark = leader(r.into());
+            mark.text.has_tag_place = has_tag_place;
             let inside = format!("{:?}", mark.shapes());
             let outside = format!("{:?}", mark.draw().overflow);
             for word in ["leader", "voted late"] {
@@ -370,6 +413,13 @@ mod tests {
             }
         }
         assert!(leader(54.0).draw().overflow.is_empty());
+    }
+
+    #[test]
+    fn role_is_a_tag_where_there_is_a_place_for_one() {
+        let mut mark = leader(54.0);
+        mark.text.has_tag_place = true;
+        assert_eq!(mark.draw().overflow, [Note::from(words("leader"))]);
     }
 
     #[test]

@@ -2,18 +2,20 @@
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::NodeId;
+use quorate_core::op::AdminCommand;
 use quorate_protocol_api::inspect::LogTransfer;
 use quorate_render::geometry::Point;
+use quorate_render::layout::cards::Card;
 use quorate_render::picture::{ColorToken, Shape};
-use quorate_render::stage::{GroupKind, StageFrame};
-use quorate_run::catalog;
+use quorate_render::stage::{GroupKind, GroupOwner, StageFrame};
+use quorate_run::{Run, catalog};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::{millis, open_scenario, scenario_with};
 use quorate_view::logs::{EntryState, SlotState, transfer_in};
-use quorate_view::{Layer, cluster_view, in_flight_messages};
+use quorate_view::{Layer, Layers, cluster_view, in_flight_messages};
 
-use super::bounds::DrawingArea;
+use super::bounds::{DrawingArea, texts};
 use super::problems::{LAPTOP, PHONE, Problems, area};
 use super::states::Demo;
 
@@ -219,4 +221,130 @@ fn message_to_a_down_node_leaves_no_cross_on_its_log() {
         assert!(!frame.moving.picture.shapes.iter().any(is_label));
     }
     assert!(losses > 0);
+}
+
+/// Returns the texts of one kind of group in the logs of `run`, each with its owner.
+fn words(run: &Run, area: DrawingArea, kind: GroupKind) -> Vec<(GroupOwner, String)> {
+    let cluster = cluster_view(run);
+    let layout = area.layout(&cluster, LayoutName::Logs);
+    let groups = StageFrame::draw(run, &cluster, &layout, Lang::En).groups;
+    let groups = groups.iter().filter(|group| group.kind == kind);
+    groups
+        .flat_map(|group| texts(group).map(|(text, _)| (group.owner, text.to_owned())))
+        .collect()
+}
+
+#[test]
+fn value_stays_above_its_term_and_only_a_restarted_row_names_its_commit_index() {
+    let mut run = open_scenario(&catalog::by_id("raft-figure-8").expect("the example exists"));
+    let mut restarts = 0;
+    for ms in (300..2_400).step_by(100) {
+        run.advance_to(millis(ms));
+        let restarted = cluster_view(&run).log_facts.restarted;
+        let (labels, cells): (Vec<_>, Vec<_>) = words(&run, SANDBOX, GroupKind::Log)
+            .into_iter()
+            .partition(|(_, text)| text.starts_with("commit index"));
+        for row in cells.chunk_by(|a, b| a.0 == b.0) {
+            // An entry of the initial logs has only a term.
+            for cell in row.split_inclusive(|(_, text)| text.starts_with("term")) {
+                let ends_with_term = cell[cell.len() - 1].1.starts_with("term");
+                assert!(cell.len() <= 2 && ends_with_term, "{row:?} at {ms} ms");
+            }
+        }
+        for (owner, _) in labels {
+            assert!(restarted.iter().any(|node| owner == node.into()), "{ms} ms");
+            restarts += 1;
+        }
+    }
+    assert!(restarts > 0);
+}
+
+#[test]
+fn rows_say_old_and_new_only_during_a_change_of_membership() {
+    let params = [
+        ("voters", "3"),
+        ("learners", "2"),
+        ("membership_change", "joint"),
+    ];
+    let mut demo = Demo::open_like(&scenario_with("raft", &params), 5).expect("Raft allows this");
+    let leader = cluster_view(&demo.run).coordinator;
+    let leader = leader.expect("a leader was elected");
+    let voters = [leader, NodeId(3), NodeId(4)].into_iter().collect();
+    let places = |run: &Run| {
+        let labels = words(run, SANDBOX, GroupKind::OuterNote);
+        let says = |node: NodeId, word| {
+            let mut own = labels.iter().filter(|(owner, _)| *owner == node.into());
+            own.any(|(_, text)| text.contains(word) || text.starts_with("both"))
+        };
+        Vec::from_iter((0..5).map(|node| ["old", "new"].map(|word| says(NodeId(node), word))))
+    };
+    let mut seen = vec![places(&demo.run)];
+    demo.act(Action::Admin {
+        node: leader,
+        command: AdminCommand::SetVoters(voters),
+    });
+    for _ in 0..100 {
+        demo.wait(10);
+        seen.push(places(&demo.run));
+    }
+    seen.dedup();
+    let during = Vec::from_iter((0..5).map(|node| [node < 3, voters.contains(NodeId(node))]));
+    let otherwise = vec![[false; 2]; 5];
+    assert_eq!(seen, [otherwise.clone(), during, otherwise]);
+}
+
+#[test]
+fn clients_counts_and_conditions_stand_on_their_own_side() {
+    for (nodes, first_side) in [(3, 1), (3, 2), (5, 1), (5, 2), (5, 3), (5, 4)] {
+        let mut demo = Demo::open("raft", nodes).expect("Raft allows this size");
+        demo.partition(2, |node| (node >= first_side).into());
+        demo.write(0);
+        demo.write(1);
+        let mut cards = 0;
+        for _ in 0..20 {
+            demo.wait(100);
+            let cluster = cluster_view(&demo.run);
+            for area in [BESIDE_CARD, SANDBOX] {
+                let layout = area.layout(&cluster, LayoutName::Logs);
+                let crack = layout.cracks[0][0].y;
+                let clients = layout.clients.iter();
+                let clients = clients.map(|(id, card)| (layout.side_of((*id).into()), *card));
+                let counts = layout.counts.iter();
+                let counts =
+                    counts.map(|it| (Some(cluster.counts[it.index].attempt.side), it.bounds));
+                let conditions = layout.cards.iter().filter_map(|(card, bounds)| match card {
+                    Card::Condition(side) => Some((Some(*side), *bounds)),
+                    _ => None,
+                });
+                cards += layout.counts.len() + layout.cards.len();
+                for (side, bounds) in clients.chain(counts).chain(conditions) {
+                    let is_on_side = match side.expect("it has a side") {
+                        0 => bounds.bottom() < crack,
+                        _ => bounds.y > crack,
+                    };
+                    assert!(is_on_side, "{first_side} of {nodes}: {bounds:?}, {crack}");
+                }
+            }
+        }
+        assert!(cards > 0);
+    }
+}
+
+#[test]
+fn nothing_moves_when_held_back_layers_appear() {
+    let mut run = open_scenario(&catalog::by_id("raft-figure-8").expect("the example exists"));
+    run.advance_to(millis(750));
+    let mut cluster = cluster_view(&run);
+    for area in AREAS {
+        let layers = [Layer::Counts, Layer::Terms, Layer::Votes, Layer::Roles];
+        let held_back = layers
+            .into_iter()
+            .fold(Layers::default(), Layers::holding_back);
+        let [before, after] = [held_back, Layers::default()].map(|layers| {
+            cluster.hidden_layers = layers;
+            let layout = area.layout(&cluster, LayoutName::Logs);
+            (layout.nodes, layout.clients)
+        });
+        assert_eq!(before, after);
+    }
 }
