@@ -38,8 +38,8 @@ pub(crate) fn Menu(props: &MenuProps) -> Html {
     html! {
         <div class="menu" data-testid="main-menu">
             <Button id="menu" class="quiet square" intent={Intent::Menu((!is_open).then_some(MenuId::Main))}
-                label={context.t(key!("bar.more"))} expanded={is_open}>
-                { outline_icon(Icon::More) }
+                label={context.t(key!("bar.menu"))} expanded={is_open}>
+                { outline_icon(Icon::Menu) }
             </Button>
             <div class="menu-list" hidden={!is_open}>
                 if view == View::Present {

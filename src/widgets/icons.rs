@@ -20,6 +20,7 @@ pub enum Icon {
     Library,
     Mask,
     Members,
+    Menu,
     More,
     Chart,
     Intersection,
@@ -78,6 +79,7 @@ impl Icon {
                 "M6 8a3 3 0 1 0 6 0 3 3 0 1 0-6 0M3 19.5c0-7 12-7 12 0M18.5 7v6M15.5 10h6",
                 "",
             ),
+            Icon::Menu => ("M4.5 7h15M4.5 12h15M4.5 17h15", ""),
             Icon::More => ("M4.5 12h1M11.5 12h1M18.5 12h1", ""),
             Icon::Intersection => (
                 "M3 12a6 6 0 1 0 12 0 6 6 0 1 0-12 0M9 12a6 6 0 1 0 12 0 6 6 0 1 0-12 0",
