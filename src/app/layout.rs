@@ -4,6 +4,7 @@
 //! playback adds or removes an element.
 
 use quorate_session::{PointerMode, View};
+use quorate_sim::scenario::file::LayoutName;
 use quorate_view::Layer;
 use yew::prelude::*;
 
@@ -57,6 +58,14 @@ impl App {
         }
         classes.push(self.plugin().map(|plugin| (plugin.classes)(session)));
         classes
+    }
+
+    /// Returns `true` if the stage of the selected run is a flowchart, which always has a count.
+    pub(super) fn shows_flowchart(&self) -> bool {
+        let active = self.session.active_run();
+        active.layout() == LayoutName::Chart
+            && active.focused().panels().cluster.flow.is_some()
+            && !self.is_layout_fallback
     }
 
     /// Returns the id of the side panel's tab, if the panel is on screen.

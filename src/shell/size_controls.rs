@@ -12,6 +12,8 @@ use crate::widgets::number_field::NumberField;
 #[derive(Properties, PartialEq)]
 pub(crate) struct SizeControlsProps {
     pub sizes: ClusterSizes,
+    /// The stage says how many votes are needed.
+    pub is_quorum_on_stage: bool,
 }
 
 #[component]
@@ -55,7 +57,8 @@ pub(crate) fn SizeControls(props: &SizeControlsProps) -> Html {
                 }
             </div>
             if let Some(quorum) = quorum {
-                <span class="derived-size quorum-label" data-testid="cluster-quorum" title={quorum.clone()}>
+                <span class={classes!("derived-size", "quorum-label", props.is_quorum_on_stage.then_some("redundant"))}
+                    data-testid="cluster-quorum" title={quorum.clone()}>
                     { quorum }
                 </span>
             }

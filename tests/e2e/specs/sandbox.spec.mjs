@@ -29,7 +29,7 @@ test.describe("on a phone", () => {
         await page.locator("[data-testid=cluster-nodes] ~ button").tap();
         await expectNodeState(page, node, "up");
       }
-      if (protocol !== "register") await expectText(page.getByTestId("cluster-quorum"), "4");
+      if (protocol !== "register") await expect(page.getByTestId("cluster-quorum")).toHaveText("quorum: 4");
       expect((await page.getByTestId("write-A").boundingBox()).height).toBeGreaterThanOrEqual(44);
       await tap("write-A");
       await expectVerdict(page, "committed");

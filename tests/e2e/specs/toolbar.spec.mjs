@@ -210,6 +210,17 @@ test("a warning moves no control", async ({ page }) => {
   expect(await controlBounds(page)).toEqual(before);
 });
 
+test("the top bar has the quorum unless a flowchart has it", async ({ page }) => {
+  await resize(page, LAPTOP.width);
+  await openApp(page, EXPLORE);
+  await waitForStableLayout(page);
+  const before = await controlBounds(page);
+  await expect(page.getByTestId("cluster-quorum")).toBeHidden();
+  await page.getByTestId("layout-ring").click();
+  await expect(page.getByTestId("cluster-quorum")).toBeVisible();
+  expect(await controlBounds(page)).toEqual(before);
+});
+
 test("on a phone, Members opens within the menu", async ({ page }) => {
   await page.setViewportSize(PHONE);
   await openApp(page, EXPLORE);
