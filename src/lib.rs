@@ -19,6 +19,7 @@
 //! - `status-line`: the sentence. `data-kind` is `idle`, `working`, `committed`, `blocked`,
 //!   `timed_out`, `violated`, `lost`, or `quiz` while a quiz question is open. Contains `status-headline` and
 //!   `status-body`, `second-headline` and `second-body` if there are two clauses, and `status-detail`.
+//! - `suggestion`: the next step, beside the sentence.
 //! - `full-status`: in the docked side panel, or behind `status-why`. Contains `full-headline` and `full-body`
 //!   for each line, `full-advice`, and `requests` with each `request` and `requests-folded`.
 //! - `sequence-row`: a row of the sequence diagram. `data-kind` is `message`, `reply`, `decision`,

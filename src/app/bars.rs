@@ -66,7 +66,9 @@ impl App {
             preset: sizes.preset,
         };
         let menu = protocol_menu(&running, self.session.open_menu(), &self.context());
-        Some(html! { <>{ menu }<SizeControls {sizes} is_quorum_on_stage={self.shows_flowchart()} /></> })
+        Some(
+            html! { <>{ menu }<SizeControls {sizes} is_quorum_on_stage={self.shows_flowchart()} /></> },
+        )
     }
 
     /// Renders all controls of a presentation. They have a row of their own, so that they cover

@@ -44,6 +44,7 @@ impl App {
             add("blacked-out", session.presentation().blacked_out);
             add("with-menu", is_menu_open);
             add("with-prompt", has_prompt);
+            add("with-suggestions", session.offers_suggestions());
             add("with-sizes", size_count.is_some());
             add("with-several-sizes", size_count > Some(1));
             add("with-replica-bar", has_replica_bar(session));

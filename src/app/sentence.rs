@@ -2,14 +2,13 @@
 
 use quorate_core::i18n::t;
 use quorate_core::key;
-use quorate_session::suggestion::Suggestion;
 use quorate_session::{Intent, Pane, View};
 use yew::prelude::*;
 
 use super::App;
 use crate::context::Button;
 use crate::plugin::Outlet;
-use crate::shell::{FullStatus, SentenceView, prompt, toast_view};
+use crate::shell::{FullStatus, SentenceView, next_step, toast_view};
 
 impl App {
     /// Renders the row above the stage. Compared clusters have their sentences above their own stages.
@@ -58,13 +57,10 @@ impl App {
         let Some(mut sentence) = session.sentence(pane) else {
             return html! { <div class="sentence-row" data-testid="hidden-status" /> };
         };
-        // Whatever asks for the user's attention takes the place of the suggestion.
+        // Whatever asks for the user's attention takes the room of the notes.
         if session.toasts().latest().is_some() || session.active_run().pointer().picks_nodes() {
             (sentence.text.remarks, sentence.text.advice) = (None, None);
         }
-        let lesson = self.links.first_lesson.as_ref().filter(|_| {
-            sentence.text.advice.is_some() && session.suggestion() == Some(Suggestion::Lesson)
-        });
         let kind = if sentence.is_question {
             "quiz"
         } else {
@@ -73,11 +69,7 @@ impl App {
         let has_details = session.view() == View::Explore && self.parent.is_none();
         html! {
             <div class={classes!("sentence-row", sentence.is_alarm.then_some("alarm"))}>
-                <SentenceView text={sentence.text} {kind}>
-                    if let Some(link) = lesson {
-                        { " " }{ self.context().button(link.id, "link", link.label, link.intent.clone()) }
-                    }
-                </SentenceView>
+                <SentenceView text={sentence.text} {kind} />
                 if !has_details && !sentence.is_question {
                     <details class="status-reasons">
                         <summary data-testid="status-why">{ t(session.lang(), key!("status.why")) }</summary>
@@ -97,7 +89,7 @@ impl App {
         })
     }
 
-    /// Renders the latest toast, the prompt of the armed tool, and the way out of a pause.
+    /// Renders the latest toast, the next step, and the way out of a pause.
     fn notices(&self) -> Html {
         let active = self.session.active_run();
         let context = self.context();
@@ -106,7 +98,7 @@ impl App {
         html! {
             <div class="notices">
                 { toast_view(self.session.toasts().latest(), &context) }
-                { prompt(active, context.lang) }
+                { next_step(&self.session, self.links.first_lesson.as_ref()) }
                 if active.can_return_to_present() {
                     <div class="prompt about-playback" data-testid="rewound" data-opener="play">
                         <span role="alert">{ context.t(key!("requests.rewound")) }</span>

@@ -190,6 +190,7 @@ impl App {
                 .draft()
                 .filter(|_| pane == active.selected_pane()),
             are_transient: session.view() == View::Present,
+            filled: session.filled_button(),
         });
         let timeout = active.hold().and_then(|hold| hold.timeout);
         let held_client = timeout

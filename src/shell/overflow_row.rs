@@ -35,6 +35,8 @@ pub(crate) struct RowItem {
     content: Html,
     /// The menu that the item itself opens.
     menu: Option<MenuId>,
+    /// The control is the filled button.
+    is_filled: bool,
 }
 
 impl RowItem {
@@ -44,6 +46,7 @@ impl RowItem {
             priority,
             content,
             menu: None,
+            is_filled: false,
         }
     }
 
@@ -57,11 +60,20 @@ impl RowItem {
         RowItem { priority, ..self }
     }
 
+    /// Marks the control as the filled button. While it is in the closed menu, the menu's button is filled instead.
+    pub(crate) fn filled(self, is_filled: bool) -> RowItem {
+        RowItem { is_filled, ..self }
+    }
+
     /// Keeps the row's menu open around the item's own `menu`.
     pub(crate) fn with_menu(self, menu: MenuId) -> RowItem {
         let menu = Some(menu);
         RowItem { menu, ..self }
     }
+}
+
+pub(super) fn tool_class(is_filled: bool) -> Classes {
+    classes!("tool", is_filled.then_some("primary"))
 }
 
 #[derive(Properties, PartialEq)]
@@ -88,6 +100,7 @@ pub(crate) fn OverflowRow(props: &OverflowRowProps) -> Html {
     let is_menu_open = props.open_menu.is_some_and(|open| {
         open == MenuId::Toolbar || in_menu.clone().any(|item| item.menu == Some(open))
     });
+    let is_filled = !is_menu_open && in_menu.clone().any(|item| item.is_filled);
     let toggle_menu = Intent::Menu((!is_menu_open).then_some(MenuId::Toolbar));
     let has_open_menu = matches!(props.open_menu, Some(MenuId::Toolbar | MenuId::Members));
     let class = classes!("tools", has_open_menu.then_some("menu-open"));
@@ -97,8 +110,8 @@ pub(crate) fn OverflowRow(props: &OverflowRowProps) -> Html {
                 <div key={format!("{}-{index}", item.id)} class="row-item" data-item={item.id}>{ item.content.clone() }</div>
             }
             <div class="menu" data-item={MENU_ID} data-testid="tools-menu">
-                <Button id="more-tools" class="tool" intent={toggle_menu} hint={context.t(key!("tools.more"))}
-                    expanded={is_menu_open}>
+                <Button id="more-tools" class={tool_class(is_filled)} intent={toggle_menu}
+                    hint={context.t(key!("tools.more"))} expanded={is_menu_open}>
                     { outline_icon(Icon::More) }<span>{ context.t(key!("bar.more")) }</span>
                 </Button>
                 if is_menu_open {

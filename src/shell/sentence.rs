@@ -13,14 +13,14 @@ use yew::prelude::*;
 use crate::context::{AppContext, Button, use_app_context};
 use crate::stage::measure::{font_scale, use_size};
 use crate::widgets::icons::{Icon, outline_icon};
-use crate::widgets::{inline_markup, non_breaking};
+use crate::widgets::non_breaking;
 
 /// `sentence.css` chooses the largest type, up to this size at a [`font_scale`] of 1, of which `data-lines`
 /// lines fit.
-const MAX_FONT_PX: f64 = 20.6;
+const MAX_FONT_PX: f64 = 18.8;
 const LINE_HEIGHT: f64 = 1.3;
 const MAX_LINES: u8 = 4;
-/// The size of the remark and the suggestion, relative to the clauses.
+/// The size of the remark and the advice, relative to the clauses.
 const NOTE_SCALE: f64 = 0.85;
 /// The part of a line that words fill, given bold type and ragged ends.
 const LINE_FILL: f64 = 0.92;
@@ -38,9 +38,6 @@ pub struct SentenceProps {
     /// The `data-kind`, for tests.
     #[prop_or_default]
     pub kind: Option<&'static str>,
-    /// Follows the suggestion.
-    #[prop_or_default]
-    pub children: Html,
 }
 
 /// A sentence in a box of fixed height. A long one gets smaller type, so that the stage never moves.
@@ -67,8 +64,7 @@ pub fn SentenceView(props: &SentenceProps) -> Html {
                     if let Some(remarks) = &text.remarks {
                         <span data-testid="status-remarks">{ non_breaking(remarks) }</span>{ sentence_separator(lang) }
                     }
-                    { text.advice.as_deref().map(inline_markup) }
-                    { props.children.clone() }
+                    { text.advice.as_deref().map(non_breaking) }
                 </small>
             </p>
         </div>

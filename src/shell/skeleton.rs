@@ -15,7 +15,7 @@ pub fn Skeleton() -> Html {
         quorate_run::open(&sandbox::scenario(DEFAULT_PROTOCOL)).expect("the sandbox is valid");
     let panels = PanelData::capture(&run, None);
     html! {
-        <div class="app skeleton" data-view="explore" aria-hidden="true">
+        <div class="app skeleton with-suggestions" data-view="explore" aria-hidden="true">
             <header class="top-bar"><h1 class="brand">{ logo() }<span>{ "Quorate" }</span></h1></header>
             <main class="workspace">
                 <div class="sentence-area" />

@@ -3,12 +3,13 @@
 use quorate_core::i18n::{Lang, TextKey, render, render_capitalized, t};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
+use quorate_session::suggestion::FilledButton;
 use quorate_session::{Intent, MenuId, PendingTool, PointerMode, Session};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
 use yew::prelude::*;
 
-use super::overflow_row::{Priority, RowItem};
+use super::overflow_row::{Priority, RowItem, tool_class};
 use crate::context::Button;
 use crate::widgets::icons::{Icon, outline_icon};
 use crate::widgets::steady_label;
@@ -76,7 +77,12 @@ const POINTER_TOOLS: &[PointerTool] = &[
 impl PointerTool {
     /// Returns the tool's button, unless the protocol lacks the tool. Like the tool's key, the button acts
     /// on the selection if it can.
-    fn row_item(&self, session: &Session, offered: &[OfferedTool]) -> Option<RowItem> {
+    fn row_item(
+        &self,
+        session: &Session,
+        offered: &[OfferedTool],
+        filled: FilledButton,
+    ) -> Option<RowItem> {
         let lang = session.lang();
         let pressed = session.active_run().pointer() == self.mode;
         let intent = match self.mode {
@@ -91,14 +97,17 @@ impl PointerTool {
             _ => Intent::PartitionMode(!pressed),
         };
         let labels = [self.label, self.reverse_label.unwrap_or(self.label)];
-        let label = steady_label(labels[usize::from(is_reversal(&intent))], labels, lang);
+        let is_reversal = is_reversal(&intent);
+        let label = steady_label(self.icon, labels[usize::from(is_reversal)], labels, lang);
+        let is_filled = filled == FilledButton::Tool(self.mode) && !pressed && !is_reversal;
         let button = html! {
-            <Button id={self.id} class="tool" {intent} {pressed} hint={t(lang, self.hint)}>
-                { outline_icon(self.icon) }{ label }
+            <Button id={self.id} class={tool_class(is_filled)} {intent} {pressed} hint={t(lang, self.hint)}>
+                { label }
             </Button>
         };
         let named = session.active_run().constraints().chrome.named_controls;
-        Some(RowItem::new(self.id, self.priority, button).named(self.label, named))
+        let item = RowItem::new(self.id, self.priority, button);
+        Some(item.named(self.label, named).filled(is_filled))
     }
 }
 
@@ -106,6 +115,12 @@ impl PointerTool {
 pub(super) fn tool_id(mode: PointerMode) -> Option<&'static str> {
     let tool = POINTER_TOOLS.iter().find(|tool| tool.mode == mode)?;
     Some(tool.id)
+}
+
+/// Returns the label of the button that enters `mode`.
+pub(super) fn tool_label(mode: PointerMode) -> Option<TextKey> {
+    let tool = POINTER_TOOLS.iter().find(|tool| tool.mode == mode)?;
+    Some(tool.label)
 }
 
 /// A tool that acts on a node or a link, and what it would do to the selection.
@@ -129,8 +144,10 @@ pub(crate) fn fault_tools(session: &Session) -> Vec<RowItem> {
     let named = active.constraints().chrome.named_controls;
     let repairs = active.repairs();
     let is_healthy = repairs.is_empty();
+    let filled = session.filled_button();
+    let is_heal_filled = filled == FilledButton::Heal;
     let heal = html! {
-        <Button id="heal" class="tool" intent={Intent::ApplyActions(repairs)}
+        <Button id="heal" class={tool_class(is_heal_filled)} intent={Intent::ApplyActions(repairs)}
             hint={t(lang, key!("tools.heal_hint"))} disabled={is_healthy}>
             { outline_icon(Icon::Heal) }<span>{ t(lang, key!("tools.heal")) }</span>
         </Button>
@@ -143,7 +160,7 @@ pub(crate) fn fault_tools(session: &Session) -> Vec<RowItem> {
     let offered = active.offered_tools();
     let tools = POINTER_TOOLS.iter();
     let mut items: Vec<_> = tools
-        .filter_map(|tool| tool.row_item(session, &offered))
+        .filter_map(|tool| tool.row_item(session, &offered, filled))
         .collect();
     items.extend(active.member_commands().map(|commands| {
         let is_open = session.open_menu() == Some(MenuId::Members);
@@ -153,7 +170,9 @@ pub(crate) fn fault_tools(session: &Session) -> Vec<RowItem> {
             .with_menu(MenuId::Members)
     }));
     items.extend([
-        RowItem::new("heal", Priority::Highest, heal).named(key!("tools.heal"), named),
+        RowItem::new("heal", Priority::Highest, heal)
+            .named(key!("tools.heal"), named)
+            .filled(is_heal_filled),
         RowItem::new("reset", Priority::Medium, reset).named(key!("bar.reset"), named),
     ]);
     items

@@ -5,6 +5,7 @@ use quorate_core::ids::ClientId;
 use quorate_core::op::Key;
 use quorate_core::{key, msg};
 use quorate_render::geometry::Rect;
+use quorate_session::suggestion::FilledButton;
 use quorate_session::{Intent, RequestDraft, RequestKind};
 use yew::prelude::*;
 
@@ -30,6 +31,7 @@ pub struct ClientRequests {
     pub draft: Option<RequestDraft>,
     /// The buttons are hidden while the pointer rests.
     pub are_transient: bool,
+    pub filled: FilledButton,
 }
 
 /// Returns the minimum height of the buttons for the primary pointing device.
@@ -97,17 +99,19 @@ pub(super) fn ClientButtons(props: &ClientButtonsProps) -> Html {
         props.has_two_rows.then_some("two-rows"),
         props.covers_card.then_some("covers-card")
     );
+    let fill = |button| classes!((requests.filled == button).then_some("primary"));
+    let fill_first = |button| classes!(fill(button), fill(FilledButton::FirstOfEachClient));
     // Both are the same element, so that the focus stays on it when a write becomes blocked.
     let first = if props.is_held {
         html! {
-            <Button id="hold-time-out" class="primary" intent={Intent::Play(true)}>
+            <Button id="hold-time-out" class={fill_first(FilledButton::TimeOut)} intent={Intent::Play(true)}>
                 { context.t(key!("hold.time_out")) }
             </Button>
         }
     } else {
         html! {
-            <Button id={format!("write-{}", client.letter())} class="primary" intent={Intent::Write(client)}
-                hint={write_value.clone()} {disabled}>
+            <Button id={format!("write-{}", client.letter())} class={fill_first(FilledButton::Write(client))}
+                intent={Intent::Write(client)} hint={write_value.clone()} {disabled}>
                 // There is no room for the value beside a second button.
                 { if requests.supports_read { write } else { write_value.as_str() } }
             </Button>
@@ -123,7 +127,8 @@ pub(super) fn ClientButtons(props: &ClientButtonsProps) -> Html {
             // A write to too few replicas is blocked on purpose, so that its client can read what it has left.
             if !props.is_held || requests.can_choose_replicas {
                 if requests.supports_read {
-                    <Button id={format!("read-{}", client.letter())} intent={Intent::Read(client)} {disabled}>
+                    <Button id={format!("read-{}", client.letter())} class={fill(FilledButton::Read(client))}
+                        intent={Intent::Read(client)} {disabled}>
                         { read }
                     </Button>
                 }

@@ -207,7 +207,10 @@ pub fn StageView(props: &StageViewProps) -> Html {
             <key="former">{ former_picture }</>
             <key="controls">{ controls(props, &stage_layout) }</>
             <key="time-out">
-                if let Some(bounds) = time_out { <TimeOutButton {bounds} scale={stage_layout.viewport.scale} /> }
+                if let Some(bounds) = time_out {
+                    <TimeOutButton {bounds} scale={stage_layout.viewport.scale}
+                        filled={props.requests.map(|requests| requests.filled)} />
+                }
             </>
             <key="conversation">
                 if !targets.is_empty() {

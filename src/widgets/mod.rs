@@ -50,11 +50,20 @@ fn strong(text: &str) -> Html {
     }
 }
 
-/// Renders the label `shown` with the width of the longer of `widest`, so that its button keeps its size
-/// when the label changes.
-pub(crate) fn steady_label(shown: TextKey, widest: [TextKey; 2], lang: Lang) -> Html {
+/// Renders an icon and the label `shown` with the width of the longer of `widest`, so that their button keeps
+/// its size when the label changes.
+pub(crate) fn steady_label(
+    icon: icons::Icon,
+    shown: TextKey,
+    widest: [TextKey; 2],
+    lang: Lang,
+) -> Html {
     let [first, second] = widest.map(|label| t(lang, label));
-    html! { <span class="steady-label" data-first={first} data-second={second}>{ t(lang, shown) }</span> }
+    html! {
+        <span class="steady-label" data-first={first} data-second={second}>
+            <span>{ icons::outline_icon(icon) }{ t(lang, shown) }</span>
+        </span>
+    }
 }
 
 /// Uses non-breaking spaces around `=`, so that `x = 7` stays on one line.

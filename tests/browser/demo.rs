@@ -56,9 +56,10 @@ async fn expect_tallies(labels: &[&str]) {
     }
 }
 
-/// Waits for a suggestion, presses the button that it names, and clicks `nodes`.
+/// Waits for a suggestion, presses the filled button, and clicks `nodes`.
 async fn follow_suggestion(text: &str, button: &str, nodes: &[u8]) {
-    find_text("status-detail", text).await;
+    find_text("suggestion", text).await;
+    assert_eq!(locate("run .primary"), locate(button), "{text}");
     click(button).await;
     for node in nodes {
         click_node(*node).await;
@@ -71,18 +72,18 @@ async fn suggestions_lead_from_the_first_write_to_the_lessons() {
     find("stage .flow-collector").await;
     expect_tallies(&["x = 1 is committed"]).await;
     set_max_speed().await;
-    follow_suggestion("Kill it", "tool-kill", &[3, 4, 5]).await;
-    follow_suggestion("Now press Write", "write-A", &[]).await;
+    follow_suggestion("Press Kill", "tool-kill", &[3, 4, 5]).await;
+    follow_suggestion("Press Write", "write-A", &[]).await;
     follow_suggestion("Can x = 2 still commit", "heal", &[]).await;
-    follow_suggestion("split the network", "tool-partition", &[4, 5]).await;
+    follow_suggestion("Split the network", "tool-partition", &[4, 5]).await;
     click("partition-confirm").await;
     follow_suggestion("with the majority", "write-A", &[]).await;
     follow_suggestion("on the other side", "write-B", &[]).await;
     follow_suggestion("Let it time out", "hold-time-out", &[]).await;
-    follow_suggestion("Now press Heal all", "heal", &[]).await;
-    follow_suggestion("Now press Read", "read-B", &[]).await;
+    follow_suggestion("Press Heal all", "heal", &[]).await;
+    follow_suggestion("Press Read on client A", "read-A", &[]).await;
     find_text("status-body", "the read finds x = 3").await;
-    find_text("status-detail", "Why is a majority enough?").await;
+    find_text("suggestion", "Why is a majority enough?").await;
 }
 
 #[wasm_bindgen_test]
@@ -153,7 +154,7 @@ async fn held_write_fails_if_it_times_out_and_commits_after_a_restart() {
     write_and_time_out('A', 2).await;
     find_text("status-body", "2 of 5 votes, which is not a majority").await;
     expect_tallies(&["No majority for x = 2"]).await;
-    find_text("status-detail", "Now press Heal all").await;
+    find_text("suggestion", "Press Heal all").await;
 
     // A restart rescues a write that its proposer has not given up on yet.
     click("write-A").await;
@@ -163,7 +164,7 @@ async fn held_write_fails_if_it_times_out_and_commits_after_a_restart() {
     let held_at_us = run_state().time_us;
     wait_for_frames(30).await;
     assert_eq!(run_state().time_us, held_at_us);
-    find_text("status-detail", "Before it times out, press Heal all").await;
+    find_text("suggestion", "Can x = 3 still commit?").await;
     click_node(3).await;
     find_text("client-A", "ok").await;
     expect_none("hold").await;

@@ -238,7 +238,7 @@ fn notes(group: &ShapeGroup) -> String {
     shapes.iter().enumerate().map(note).collect()
 }
 
-/// Returns the clauses of the sentence as one item, and what follows them in smaller type as another.
+/// Returns the clauses of the sentence as one item, and then its notes and the suggestion.
 fn sentence(session: &Session) -> Vec<String> {
     let Some(sentence) = session.sentence(session.active_run().own_pane()) else {
         return Vec::new();
@@ -251,7 +251,12 @@ fn sentence(session: &Session) -> Vec<String> {
         .chain(clauses)
         .collect::<Vec<_>>()
         .join(" ");
-    let notes = text.remarks.into_iter().chain(text.advice);
+    let cluster = &session.active_run().panels().cluster;
+    let suggestion = session.suggestion().map(|it| it.describe(cluster));
+    let suggestion = suggestion.map(|text| render(&text, session.lang()));
+    let notes = [text.remarks, text.advice, suggestion]
+        .into_iter()
+        .flatten();
     [clauses].into_iter().chain(notes).collect()
 }
 

@@ -7,6 +7,7 @@
 //! A suggestion is a function of the run at the cursor: it names the first thing that has not happened in
 //! it yet. So it needs no state, and it fits whatever the user has done, undone or opened.
 
+use quorate_core::ids::ClientId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Response};
@@ -16,11 +17,11 @@ use quorate_view::outcome::SideAvailability;
 use quorate_view::status::{Advice, Remark, Status};
 use quorate_view::{ClientDetail, ClusterView, Side};
 
-use crate::PanelData;
+use crate::{PanelData, PendingTool, PointerMode};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Suggestion {
-    Write,
+    Write(ClientId),
     Kill,
     KillAnother,
     /// Bring back the nodes whose crash blocks the given write.
@@ -28,15 +29,30 @@ pub enum Suggestion {
     Partition,
     /// Split the network again, after a split that left no side with a majority.
     PartitionUnevenly,
-    WriteOnMajority,
-    WriteOnMinority,
+    WriteOnMajority(ClientId),
+    WriteOnMinority(ClientId),
     /// Write during a split that leaves no side with a majority.
-    WriteOnEitherSide,
+    WriteOnEitherSide(ClientId),
     /// Let the blocked request time out.
     TimeOut,
     Heal,
-    Read,
+    Read(ClientId),
     Lesson,
+}
+
+/// The button that is filled, to show what to press next.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum FilledButton {
+    /// Each client's first button, which writes or lets its request time out.
+    FirstOfEachClient,
+    Write(ClientId),
+    Read(ClientId),
+    TimeOut,
+    /// The tool that enters this mode.
+    Tool(PointerMode),
+    Heal,
+    /// The button that is part of a suggestion or a prompt, if it has one.
+    InNextStep,
 }
 
 impl Suggestion {
@@ -65,15 +81,15 @@ impl Suggestion {
             Some(Advice::Rescue { .. } | Advice::Resolve(_)) => None,
             _ if is_waiting => Some(Suggestion::TimeOut),
             _ if has_only_crashes(run) && run.cursor().world.fault_state().stopped().is_empty() => {
-                Some(Suggestion::while_healthy(run, status))
+                Some(Suggestion::while_healthy(run, cluster, status))
             }
             _ => Suggestion::with_faults(run, cluster, status),
         }
     }
 
-    fn while_healthy(run: &Run, status: &Status) -> Suggestion {
+    fn while_healthy(run: &Run, cluster: &ClusterView, status: &Status) -> Suggestion {
         if run.requests().next().is_none() {
-            return Suggestion::Write;
+            return Suggestion::Write(first_client(cluster));
         }
         let Some(writes) = writes_during_last_cut(run) else {
             let has_crashed = |effect: &FaultEffect| !effect.after.crashed.is_empty();
@@ -88,7 +104,7 @@ impl Suggestion {
         let has_failure = writes.iter().any(has_failed);
         let has_commit = writes.iter().any(|write| is_committed(write, status));
         match (has_commit, has_failure) {
-            (true, _) if !has_read_since_change(run) => Suggestion::Read,
+            (true, _) if !has_read_since_change(run) => Suggestion::Read(first_client(cluster)),
             (true, true) => Suggestion::Lesson,
             (false, true) => Suggestion::PartitionUnevenly,
             (_, false) => Suggestion::Partition,
@@ -100,7 +116,7 @@ impl Suggestion {
         let has_quorum = !sides_with(cluster, SideAvailability::Quorum).is_empty();
         Some(match requests_since_change(run).next() {
             _ if cluster.running_nodes().is_empty() => Suggestion::Heal,
-            None => Suggestion::Write,
+            None => Suggestion::Write(first_client(cluster)),
             Some(request) if has_only_crashes(run) && is_committed(&request, status) => {
                 Suggestion::KillAnother
             }
@@ -114,44 +130,78 @@ impl Suggestion {
         let majority = sides_with(cluster, SideAvailability::Quorum);
         let minorities = sides_with(cluster, SideAvailability::NoQuorum);
         let writes = writes_during_last_cut(run).unwrap_or_default();
-        let needs_write = |sides: &[&Side]| {
+        let next_writer = |sides: &[&Side]| {
             let is_on_a_side = |write: &RequestState| {
                 let client = write.id.client.into();
                 sides.iter().any(|side| side.contains(client))
             };
-            !sides.is_empty() && !writes.iter().any(is_on_a_side)
+            let client = *sides.first()?.clients.first()?;
+            (!writes.iter().any(is_on_a_side)).then_some(client)
         };
-        if needs_write(&majority) {
-            Suggestion::WriteOnMajority
-        } else if is_waiting {
-            Suggestion::TimeOut
-        } else if !needs_write(&minorities) {
-            Suggestion::Heal
-        } else if majority.is_empty() {
-            Suggestion::WriteOnEitherSide
-        } else {
-            Suggestion::WriteOnMinority
+        match (next_writer(&majority), next_writer(&minorities)) {
+            (Some(client), _) => Suggestion::WriteOnMajority(client),
+            _ if is_waiting => Suggestion::TimeOut,
+            (None, None) => Suggestion::Heal,
+            (None, Some(client)) if majority.is_empty() => Suggestion::WriteOnEitherSide(client),
+            (None, Some(client)) => Suggestion::WriteOnMinority(client),
         }
     }
 
-    /// Returns the text, in which the names of buttons are between `**`.
-    pub fn describe(self) -> LocalizedMsg {
+    /// Returns the button that the text names.
+    pub fn button(self) -> FilledButton {
         match self {
-            Suggestion::Write => msg!("suggestion.write"),
+            Suggestion::Write(client)
+            | Suggestion::WriteOnMajority(client)
+            | Suggestion::WriteOnMinority(client)
+            | Suggestion::WriteOnEitherSide(client) => FilledButton::Write(client),
+            Suggestion::Read(client) => FilledButton::Read(client),
+            Suggestion::TimeOut => FilledButton::TimeOut,
+            Suggestion::Kill | Suggestion::KillAnother => {
+                FilledButton::Tool(PointerMode::Armed(PendingTool::Kill))
+            }
+            Suggestion::Partition | Suggestion::PartitionUnevenly => {
+                FilledButton::Tool(PointerMode::Partition)
+            }
+            Suggestion::Rescue(_) | Suggestion::Heal => FilledButton::Heal,
+            Suggestion::Lesson => FilledButton::InNextStep,
+        }
+    }
+
+    /// Returns the text, in which the names of buttons are between `**`. It names the client if several
+    /// have such a button.
+    pub fn describe(self, cluster: &ClusterView) -> LocalizedMsg {
+        let has_one_client = cluster.clients.len() == 1;
+        match self {
+            Suggestion::Write(_) if has_one_client => msg!("suggestion.write"),
+            Suggestion::Write(client) => msg!("suggestion.write_on", client = client),
             Suggestion::Kill => msg!("suggestion.kill"),
             Suggestion::KillAnother => msg!("suggestion.kill_another"),
             Suggestion::Rescue(write) => msg!("suggestion.rescue", write = write),
             Suggestion::Partition => msg!("suggestion.partition"),
             Suggestion::PartitionUnevenly => msg!("suggestion.partition_unevenly"),
-            Suggestion::WriteOnMajority => msg!("suggestion.write_majority"),
-            Suggestion::WriteOnMinority => msg!("suggestion.write_minority"),
-            Suggestion::WriteOnEitherSide => msg!("suggestion.write_either"),
+            Suggestion::WriteOnMajority(client) => {
+                msg!("suggestion.write_majority", client = client)
+            }
+            Suggestion::WriteOnMinority(client) => {
+                msg!("suggestion.write_minority", client = client)
+            }
+            Suggestion::WriteOnEitherSide(client) => {
+                msg!("suggestion.write_either", client = client)
+            }
             Suggestion::TimeOut => msg!("suggestion.time_out"),
             Suggestion::Heal => msg!("suggestion.heal"),
-            Suggestion::Read => msg!("suggestion.read"),
+            Suggestion::Read(_) if has_one_client => msg!("suggestion.read"),
+            Suggestion::Read(client) => msg!("suggestion.read_on", client = client),
             Suggestion::Lesson => msg!("suggestion.lesson"),
         }
     }
+}
+
+/// Returns the first client that can reach a running node.
+fn first_client(cluster: &ClusterView) -> ClientId {
+    let mut clients = cluster.clients.iter();
+    let connected = clients.find(|client| !client.reachable.is_empty());
+    connected.map_or(ClientId(0), |client| client.id)
 }
 
 /// Returns `true` if there is no fault other than a crash.

@@ -76,7 +76,7 @@ async function playDemo(page, { activate, addNode, selectNode }) {
   await activate("write-A");
   await activate("write-B");
   await expectBothVerdicts(page);
-  for (const testId of ["hold-time-out", "status-detail", "play", "timeline"]) {
+  for (const testId of ["hold-time-out", "suggestion", "play", "timeline"]) {
     await expect(page.getByTestId(testId)).toBeInViewport({ ratio: 0.9 });
   }
 

@@ -21,19 +21,19 @@ import { expect, SOAK, test } from "../support/fixtures.mjs";
 
 test("a first visit leads through crashes, a partition and a read to the first lesson", async ({ page }) => {
   await page.goto("./");
-  const suggestion = page.getByTestId("status-detail");
+  const suggestion = page.getByTestId("suggestion");
   await expectVerdict(page, "committed");
   for (const [text, ...testIds] of [
-    ["click a node and Kill it", "node-3", "menu-kill"],
-    ["Now press Write", "write-A"],
+    ["Press Kill", "node-3", "menu-kill"],
+    ["Press Write", "write-A"],
     ["Kill another node", "tool-kill", "node-4", "node-5", "write-A"],
     ["Can x = 3 still commit?", "heal"],
-    ["split the network", "tool-partition", "node-4", "node-5", "partition-confirm"],
+    ["Split the network", "tool-partition", "node-4", "node-5", "partition-confirm"],
     ["with the majority", "write-A"],
     ["on the other side", "write-B"],
     ["Press Let it time out", "hold-time-out"],
-    ["Now press Heal all", "heal"],
-    ["Now press Read", "read-A"],
+    ["Press Heal all", "heal"],
+    ["Press Read on client A", "read-A"],
     ["Why is a majority enough?", "hint-lesson"],
   ]) {
     await expectText(suggestion, text);

@@ -199,6 +199,32 @@ for (const viewport of [LAPTOP, PHONE]) {
   });
 }
 
+for (const viewport of [LAPTOP, PHONE]) {
+  test(`a tool can be left, and no next step resizes the stage, at ${viewport.width} px`, async ({ page }) => {
+    await page.setViewportSize(viewport);
+    await openApp(page, EXPLORE);
+    const stageBounds = async () => {
+      await waitForStableLayout(page);
+      return page.getByTestId("stage").boundingBox();
+    };
+    for (const view of ["explore", "present"]) {
+      await expect(page.getByTestId("run")).toHaveAttribute("data-view", view);
+      const before = await stageBounds();
+      for (const [keys, exit] of [
+        [["k"], "tool-cancel"],
+        [["k", "3"], "tool-cancel"],
+        [["s"], "partition-cancel"],
+      ]) {
+        await press(page, ...keys);
+        expect(await stageBounds(), `${view}: ${keys}`).toEqual(before);
+        await page.getByTestId(exit).click();
+        await expect(page.getByTestId(exit)).toBeHidden();
+      }
+      await press(page, "f");
+    }
+  });
+}
+
 test("a warning moves no control", async ({ page }) => {
   await resize(page, LAPTOP.width);
   await openApp(page, EXPLORE);

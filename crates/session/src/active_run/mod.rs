@@ -87,6 +87,8 @@ pub struct ActiveRun {
 #[derive(Default)]
 struct Transient {
     pointer: PointerMode,
+    /// Whether the armed tool has been applied since it was armed.
+    has_used_tool: bool,
     /// The node to which the next request is sent.
     recipient: Option<NodeId>,
     request_choice: Option<RequestChoice>,

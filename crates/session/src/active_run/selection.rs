@@ -145,7 +145,21 @@ impl ActiveRun {
 
     pub(crate) fn arm(&mut self, tool: PendingTool) {
         self.transient.pointer = PointerMode::Armed(tool);
+        self.transient.has_used_tool = false;
         self.clear_selection();
+    }
+
+    pub(crate) fn note_use_of_tool(&mut self) {
+        self.transient.has_used_tool = true;
+    }
+
+    /// Returns `true` while the user picks nodes, or has armed a tool and not used it yet.
+    pub(crate) fn is_waiting_for_click(&self) -> bool {
+        match self.pointer() {
+            PointerMode::Select => false,
+            PointerMode::Partition | PointerMode::Replicas(_) => true,
+            PointerMode::Armed(_) => !self.transient.has_used_tool,
+        }
     }
 
     pub(crate) fn disarm(&mut self) {

@@ -41,6 +41,7 @@ impl Player {
         };
         if let Some(action) = tool.and_then(|tool| commands::tool_action(&cluster, tool, selection))
         {
+            active.note_use_of_tool();
             // A small cluster tolerates only one Byzantine node, so this tool turns itself off
             // after one use.
             if tool == Some(PendingTool::Equivocate) {

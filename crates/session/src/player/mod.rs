@@ -11,6 +11,7 @@ mod frame;
 mod keys;
 mod main_button;
 mod menus;
+mod next_step;
 mod replay;
 mod replicas;
 mod runs;

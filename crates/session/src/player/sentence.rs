@@ -8,7 +8,6 @@ use quorate_view::outcome::{Activity, Severity};
 use quorate_view::status::{LineText, Reader, Status, StatusLine, StatusText};
 
 use super::Player;
-use crate::suggestion::Suggestion;
 use crate::{Pane, View};
 
 /// What the screen says about one cluster.
@@ -16,7 +15,6 @@ use crate::{Pane, View};
 pub struct Sentence {
     /// The full status that the sentence summarizes, without what is hidden.
     pub status: Status,
-    /// The text to show. In the advice, the names of buttons are enclosed in `**`.
     pub text: StatusText,
     /// Whether the sentence reports a violation, and is therefore shown as a banner.
     pub is_alarm: bool,
@@ -45,10 +43,8 @@ impl Player {
         } else if self.is_showing_first_write(&status) {
             text.lines[0].body = self.introduction();
         }
-        if let Some(suggestion) = self.suggestion() {
-            // The button for the timeout exists only during the hold.
-            let is_due = suggestion != Suggestion::TimeOut || active.hold().is_some();
-            text.advice = is_due.then(|| render(&suggestion.describe(), lang));
+        if self.upcoming_suggestion().is_some() {
+            text.advice = None;
         }
         let shows_violations = !active
             .constraints()
@@ -62,20 +58,6 @@ impl Player {
         })
     }
 
-    /// Returns what the user could try next. Suggestions are offered only in the default sandbox,
-    /// and not while the user has rewound to before an action or to an earlier request.
-    pub fn suggestion(&self) -> Option<Suggestion> {
-        let active = &self.active_run;
-        let is_offered = self.explores_default_sandbox()
-            && !active.run().has_actions_ahead()
-            && !active.can_return_to_present();
-        is_offered.then(|| Suggestion::new(active.run(), active.panels()))?
-    }
-
-    fn explores_default_sandbox(&self) -> bool {
-        self.view == View::Explore && self.waits_for_user() && self.active_run.is_default_sandbox()
-    }
-
     /// Returns `true` while the first thing that has happened in the default sandbox is an undecided write.
     fn is_showing_first_write(&self, status: &Status) -> bool {
         let run = self.active_run.run();
@@ -85,7 +67,7 @@ impl Player {
                 && matches!(request.progress.activity(), Some(Activity::Sent | Activity::Voting(_)))
         );
         is_undecided
-            && self.explores_default_sandbox()
+            && self.offers_suggestions()
             && run.requests().nth(1).is_none()
             && run.cursor().faults.last_change.is_none()
     }

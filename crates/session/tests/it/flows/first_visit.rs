@@ -5,8 +5,8 @@ use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::{Command, Key, Response};
 use quorate_session::Selection;
 use quorate_session::playback::speed::Speed;
-use quorate_session::suggestion::Suggestion;
-use quorate_session::{Intent, Pane, Session};
+use quorate_session::suggestion::{FilledButton, Suggestion};
+use quorate_session::{Intent, Pane, PendingTool, PointerMode, Session};
 use quorate_session_harness::film::Film;
 use quorate_sim::action::Action;
 use quorate_view::pace::reading_ms;
@@ -36,7 +36,10 @@ fn suggestion_follows_the_run_through_undo() {
     user.wait_until_settled("the first write");
     assert_eq!(user.session.suggestion(), Some(Suggestion::Kill));
     user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(4))));
-    assert_eq!(user.session.suggestion(), Some(Suggestion::Write));
+    assert_eq!(
+        user.session.suggestion(),
+        Some(Suggestion::Write(ClientId(0)))
+    );
     user.dispatch(Intent::Write(ClientId(0)));
     assert_eq!(user.session.suggestion(), None);
     user.wait_until_settled("the second write");
@@ -48,6 +51,34 @@ fn suggestion_follows_the_run_through_undo() {
 }
 
 #[test]
+fn prompt_has_the_place_of_the_suggestion_until_its_tool_is_used() {
+    let mut user = open_with_query(&[]);
+    user.wait_until_settled("the first write");
+    let next_step = |user: &TestUser| {
+        (
+            user.session.shown_suggestion(),
+            user.session.filled_button(),
+        )
+    };
+    let prompt = (None, FilledButton::InNextStep);
+    let client = ClientId(0);
+    for node in [4, 3] {
+        user.dispatch(Intent::ArmTool(PendingTool::Kill));
+        assert_eq!(next_step(&user), prompt);
+        user.dispatch(Intent::ClickNode(NodeId(node)));
+        assert_eq!(
+            next_step(&user),
+            (Some(Suggestion::Write(client)), FilledButton::Write(client))
+        );
+        user.dispatch(Intent::DisarmTool);
+    }
+    user.dispatch(Intent::PartitionMode(true));
+    assert_eq!(next_step(&user), prompt);
+    user.dispatch(Intent::OpenSandbox("raft"));
+    assert_eq!(next_step(&user), (None, FilledButton::FirstOfEachClient));
+}
+
+#[test]
 fn reduced_motion_shows_the_first_write_without_playing_it() {
     let mut user = open_with_query(&[]);
     user.session.set_reduced_motion(true);
@@ -55,10 +86,9 @@ fn reduced_motion_shows_the_first_write_without_playing_it() {
     assert!(has_first_write(&user.session) && !user.session.active_run().is_playing());
 }
 
-/// A newcomer who does what each suggestion says, and nothing else.
+/// A newcomer who presses the filled button, and nothing else.
 struct Newcomer {
     user: TestUser,
-    nodes: u8,
     /// The nodes that they put on one side of the next partition.
     side: NodeSet,
     /// The nodes that they kill, last first.
@@ -75,9 +105,10 @@ impl Newcomer {
             self.user.wait_until_settled("the next suggestion");
             let next = self.user.session.suggestion();
             let next = next.unwrap_or_else(|| panic!("nothing is suggested after {followed:?}"));
+            assert_eq!(self.user.session.shown_suggestion(), Some(next));
             let sentence = self.user.session.sentence(Pane::First);
             let text = sentence.expect("the first pane has a sentence").text;
-            assert!(text.advice.is_some(), "{next:?} is not shown");
+            assert_eq!(text.advice, None, "a second next step beside {next:?}");
             assert!(followed.len() < Self::MAX_STEPS, "no end: {followed:?}");
             self.follow(next);
             followed.push(next);
@@ -86,31 +117,27 @@ impl Newcomer {
     }
 
     fn follow(&mut self, suggestion: Suggestion) {
-        let intent = match suggestion {
-            Suggestion::Write | Suggestion::WriteOnEitherSide => Intent::Write(ClientId(0)),
-            Suggestion::Read => Intent::Read(ClientId(0)),
-            Suggestion::Kill | Suggestion::KillAnother => {
+        if suggestion == Suggestion::PartitionUnevenly {
+            self.side = NodeSet::all(1);
+        }
+        let intent = match self.user.session.filled_button() {
+            FilledButton::Write(client) => Intent::Write(client),
+            FilledButton::Read(client) => Intent::Read(client),
+            FilledButton::Tool(PointerMode::Armed(tool)) => {
                 let victim = self.victims.pop().expect("a node is still running");
+                self.user.dispatch(Intent::ArmTool(tool));
                 self.user.dispatch(Intent::ClickNode(victim));
-                let (_, commands) = self.user.session.node_menu().expect("the menu opens");
-                commands[0].into()
+                Intent::DisarmTool
             }
-            Suggestion::Rescue(_) | Suggestion::Heal => {
-                Intent::ApplyActions(self.user.session.active_run().repairs())
-            }
-            Suggestion::Partition => self.pick_side(),
-            Suggestion::PartitionUnevenly => {
-                self.side = NodeSet::all(1);
-                self.pick_side()
-            }
-            Suggestion::WriteOnMajority => Intent::Write(self.client_on(true)),
-            Suggestion::WriteOnMinority => Intent::Write(self.client_on(false)),
-            Suggestion::TimeOut => {
+            FilledButton::Tool(_) => self.pick_side(),
+            FilledButton::Heal => Intent::ApplyActions(self.user.session.active_run().repairs()),
+            FilledButton::TimeOut => {
                 let hold = self.user.session.active_run().hold();
                 assert!(hold.is_some_and(|hold| hold.timeout.is_some()));
                 Intent::Play(true)
             }
-            Suggestion::Lesson => return,
+            FilledButton::InNextStep => return,
+            FilledButton::FirstOfEachClient => panic!("{suggestion:?} names no button"),
         };
         self.user.dispatch(intent);
     }
@@ -120,14 +147,6 @@ impl Newcomer {
         self.user
             .dispatch(Intent::Select(Selection::Nodes(self.side)));
         Intent::PartitionSelection
-    }
-
-    fn client_on(&self, is_majority: bool) -> ClientId {
-        let sides = &self.user.session.active_run().panels().cluster.sides;
-        let side = sides
-            .iter()
-            .find(|side| (2 * side.nodes.len() > self.nodes) == is_majority);
-        side.expect("the split is uneven").clients[0]
     }
 }
 
@@ -142,21 +161,24 @@ fn suggestions_end_with_a_read_of_the_majoritys_value() {
         victims.rotate_left(usize::from(side_size));
         let mut newcomer = Newcomer {
             user,
-            nodes,
             side: NodeSet::all(side_size),
             victims,
         };
         let followed = newcomer.follow_suggestions();
         let case = format!("{side_size} of {nodes}: {followed:?}");
-        let ending = [
-            Suggestion::WriteOnMajority,
-            Suggestion::WriteOnMinority,
-            Suggestion::TimeOut,
-            Suggestion::Heal,
-            Suggestion::Read,
-            Suggestion::Lesson,
-        ];
-        assert!(followed.ends_with(&ending), "{case}");
+        let has_ending = matches!(
+            followed[..],
+            [
+                ..,
+                Suggestion::WriteOnMajority(_),
+                Suggestion::WriteOnMinority(_),
+                Suggestion::TimeOut,
+                Suggestion::Heal,
+                Suggestion::Read(_),
+                Suggestion::Lesson,
+            ]
+        );
+        assert!(has_ending, "{case}");
 
         let run = newcomer.user.session.active_run().run();
         let requests: Vec<_> = run.requests().collect();

@@ -57,7 +57,10 @@ fn explore_opens_idle_majority_vote() {
     assert_eq!(cluster(&user).nodes.len(), 5);
     assert!(!cluster(&user).has_leader);
     assert_ready(&user, "vote");
-    assert_eq!(user.session.suggestion(), Some(Suggestion::Write));
+    assert_eq!(
+        user.session.suggestion(),
+        Some(Suggestion::Write(ClientId(0)))
+    );
 }
 
 #[test]

@@ -1,27 +1,58 @@
-//! What to do next with the armed tool, or with the node that was chosen for the next request.
+//! The pill beside the sentence. It has a suggestion, or says what to do with the armed tool or with the
+//! node that was chosen for the next request.
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::{key, msg};
 use quorate_protocol_api::replica_choice::ReplicaChoice;
-use quorate_session::{ActiveRun, Intent, PendingTool, PointerMode, RequestDraft};
+use quorate_session::suggestion::Suggestion;
+use quorate_session::{ActiveRun, Intent, PendingTool, PointerMode, RequestDraft, Session};
 use quorate_sim::action::Action;
 use yew::prelude::*;
 
-use super::toolbar::tool_id;
+use super::sentence_separator;
+use super::toolbar::{tool_id, tool_label};
 use crate::context::Button;
+use crate::plugin::Link;
 use crate::stage::draft_button_id;
+use crate::widgets::inline_markup;
 
-pub(crate) fn prompt(active: &ActiveRun, lang: Lang) -> Option<Html> {
+/// Renders the pill. `lesson` is what the last suggestion offers.
+pub(crate) fn next_step(session: &Session, lesson: Option<&Link>) -> Option<Html> {
+    let (active, lang) = (session.active_run(), session.lang());
+    let suggestion = session
+        .shown_suggestion()
+        .map(|suggestion| suggestion_view(suggestion, lesson, session));
     Some(match active.pointer() {
-        PointerMode::Select => recipient_prompt(active.recipient()?, lang),
+        PointerMode::Select => match active.recipient() {
+            Some(node) => recipient_prompt(node, lang),
+            // There is no room for both.
+            None if session.toasts().latest().is_some() => return None,
+            None => html! { <div class="prompt">{ suggestion? }</div> },
+        },
         PointerMode::Partition => partition_prompt(active, lang),
         PointerMode::Replicas(draft) => {
             let choice = active.replica_choice(draft).ok()?;
             replica_prompt(draft, &choice, active.selection().nodes(), lang)
         }
-        PointerMode::Armed(tool) => tool_prompt(tool, lang),
+        PointerMode::Armed(tool) => tool_prompt(tool, suggestion, lang),
     })
+}
+
+fn suggestion_view(suggestion: Suggestion, lesson: Option<&Link>, session: &Session) -> Html {
+    let lang = session.lang();
+    let text = suggestion.describe(&session.active_run().panels().cluster);
+    html! {
+        <>
+            <span data-testid="suggestion">
+                <b class="lead-in">{ t(lang, key!("suggestion.next")) }</b>{ sentence_separator(lang) }
+                { inline_markup(&render(&text, lang)) }
+            </span>
+            if let Some(link) = lesson.filter(|_| suggestion == Suggestion::Lesson) {
+                <Button id={link.id} class="primary" intent={link.intent.clone()}>{ t(lang, link.label) }</Button>
+            }
+        </>
+    }
 }
 
 /// Returns the controls that may get the focus after a prompt: its tool, or else the menu that has it.
@@ -33,7 +64,7 @@ fn recipient_prompt(node: NodeId, lang: Lang) -> Html {
     html! {
         <div class="prompt" data-testid="recipient-prompt" data-opener={format!("node-{}", node.display_number())}>
             <span>{ render(&msg!("tools.recipient", node = node), lang) }</span>
-            <Button id="recipient-cancel" class="quiet" intent={Intent::ChooseRecipient(None)}>
+            <Button id="recipient-cancel" intent={Intent::ChooseRecipient(None)}>
                 { t(lang, key!("tools.cancel")) }
             </Button>
         </div>
@@ -63,7 +94,7 @@ fn partition_prompt(active: &ActiveRun, lang: Lang) -> Html {
                     { t(lang, key!("tools.apply_partition")) }
                 </Button>
             }
-            <Button id="partition-cancel" class="quiet" intent={Intent::PartitionMode(false)}>
+            <Button id="partition-cancel" intent={Intent::PartitionMode(false)}>
                 { t(lang, key!("tools.cancel")) }
             </Button>
         </div>
@@ -91,24 +122,30 @@ fn replica_prompt(
             <Button id="replicas-send" class="primary" intent={Intent::SendToSelection} disabled={count == 0}>
                 { t(lang, key!("tools.send")) }
             </Button>
-            <Button id="replicas-cancel" class="quiet" intent={Intent::ChooseReplicas(None)}>
+            <Button id="replicas-cancel" intent={Intent::ChooseReplicas(None)}>
                 { t(lang, key!("tools.cancel")) }
             </Button>
         </div>
     }
 }
 
-fn tool_prompt(tool: PendingTool, lang: Lang) -> Html {
+/// A tool stays armed for further clicks, so its way out remains beside a `suggestion` that follows its use.
+fn tool_prompt(tool: PendingTool, suggestion: Option<Html>, lang: Lang) -> Html {
     let prompt = match tool {
         PendingTool::Kill => key!("tools.choose_node"),
         PendingTool::VoteNo => key!("tools.choose_voter"),
         PendingTool::Cut => key!("tools.choose_link"),
         PendingTool::Equivocate => key!("tools.choose_liar"),
     };
+    let mode = PointerMode::Armed(tool);
+    let done = match tool_label(mode).filter(|_| suggestion.is_some()) {
+        Some(tool) => msg!("tools.done_with", tool = tool),
+        None => msg!("tools.done"),
+    };
     html! {
-        <div class="prompt" data-testid="tool-prompt" data-opener={opener(PointerMode::Armed(tool))}>
-            <span>{ t(lang, prompt) }</span>
-            <Button id="tool-cancel" class="quiet" intent={Intent::DisarmTool}>{ t(lang, key!("tools.done")) }</Button>
+        <div class="prompt" data-testid="tool-prompt" data-opener={opener(mode)}>
+            { suggestion.unwrap_or_else(|| html! { <span>{ t(lang, prompt) }</span> }) }
+            <Button id="tool-cancel" intent={Intent::DisarmTool}>{ render(&done, lang) }</Button>
         </div>
     }
 }
