@@ -62,8 +62,9 @@ impl App {
     /// does not shift when the first caption appears.
     pub(super) fn file_caption(&self) -> Html {
         let session = &self.session;
-        // A presentation shows its captions in place of the status.
-        let caption = (session.view() != View::Present).then(|| session.caption());
+        // A presentation and an example show their captions in place of the status.
+        let has_own_row = session.view() != View::Present && !session.is_narrated();
+        let caption = has_own_row.then(|| session.caption());
         let Some(caption) = caption.flatten() else {
             return Html::default();
         };

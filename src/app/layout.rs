@@ -25,6 +25,7 @@ impl App {
         };
         add("replaying", active.replay_percent().is_some());
         add("with-tour", session.tour().is_some());
+        add("narrated", session.is_narrated());
         if self.parent.is_some() {
             add("embedded", true);
         } else {

@@ -1,6 +1,6 @@
 //! The words around the stage: the sentence, what interrupts it, and the full status behind it.
 
-use quorate_core::i18n::t;
+use quorate_core::i18n::{t, with_fallback};
 use quorate_core::key;
 use quorate_session::{Intent, Pane, View};
 use yew::prelude::*;
@@ -8,7 +8,7 @@ use yew::prelude::*;
 use super::App;
 use crate::context::Button;
 use crate::plugin::Outlet;
-use crate::shell::{FullStatus, SentenceView, next_step, toast_view};
+use crate::shell::{FullStatus, Narration, SentenceView, next_step, toast_view};
 
 impl App {
     /// Renders the row above the stage. Compared clusters have their sentences above their own stages.
@@ -61,6 +61,14 @@ impl App {
         if session.toasts().latest().is_some() || session.active_run().pointer().picks_nodes() {
             (sentence.text.remarks, sentence.text.advice) = (None, None);
         }
+        let narration = session.narration().map(|caption| {
+            let (text, lang) = with_fallback(session.lang(), &caption.en, &caption.zh);
+            sentence.narrate(text.to_owned());
+            Narration {
+                lang,
+                is_outdated: session.is_caption_outdated(),
+            }
+        });
         let kind = if sentence.is_question {
             "quiz"
         } else {
@@ -69,7 +77,7 @@ impl App {
         let has_details = session.view() == View::Explore && self.parent.is_none();
         html! {
             <div class={classes!("sentence-row", sentence.is_alarm.then_some("alarm"))}>
-                <SentenceView text={sentence.text} {kind} />
+                <SentenceView text={sentence.text} {kind} {narration} />
                 if !has_details && !sentence.is_question {
                     <details class="status-reasons">
                         <summary data-testid="status-why">{ t(session.lang(), key!("status.why")) }</summary>

@@ -217,12 +217,11 @@ impl App {
         let session = &self.session;
         let context = self.context();
         session.tour()?;
-        let has_ended = session.is_at_conclusion();
         Some(html! {
             <p class="tour-bar">
                 <b>{ session.run_name() }</b>
-                <span class={classes!("pill", has_ended.then_some("accent"))} role="status" data-testid="tour-state">
-                    { context.t(if has_ended { key!("tour.ended") } else { key!("tour.watch") }) }
+                <span class="tour-state" role="status" data-testid="tour-state">
+                    if session.is_at_conclusion() { <span class="pill accent">{ context.t(key!("tour.ended")) }</span> }
                 </span>
                 { context.button("tour-replay", "link", key!("tour.replay"), Intent::ReplayTour) }
                 { context.button("tour-leave", "link", key!("tour.leave"), Intent::LeaveTour) }

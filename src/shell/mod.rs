@@ -31,7 +31,7 @@ pub(crate) use overflow_row::{OverflowRow, Priority, RowItem};
 pub(crate) use protocol_menu::{RunningProtocol, protocol_menu};
 pub(crate) use replay_progress::replay_progress;
 pub(crate) use replica_bar::{has_replica_bar, replica_bar};
-pub use sentence::{SentenceView, sentence_separator, toast_view};
+pub use sentence::{Narration, SentenceView, sentence_separator, toast_view};
 pub(crate) use size_controls::SizeControls;
 pub(crate) use tab_list::{TabList, tab_id};
 pub(crate) use toolbar::{fault_tools, layout_switcher};

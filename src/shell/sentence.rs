@@ -19,7 +19,7 @@ use crate::widgets::non_breaking;
 /// lines fit.
 const MAX_FONT_PX: f64 = 18.8;
 const LINE_HEIGHT: f64 = 1.3;
-const MAX_LINES: u8 = 4;
+const MAX_LINES: u8 = 6;
 /// The size of the remark and the advice, relative to the clauses.
 const NOTE_SCALE: f64 = 0.85;
 /// The part of a line that words fill, given bold type and ragged ends.
@@ -32,12 +32,24 @@ const CLAUSE_TEST_IDS: [[&str; 2]; 3] = [
     ["third-headline", "third-body"],
 ];
 
+/// How the caption of an example is shown in place of the sentence.
+#[derive(Clone, Copy, PartialEq)]
+pub struct Narration {
+    /// The caption's language, which is not the page's if it has no translation.
+    pub lang: Lang,
+    /// An action has since changed the stage.
+    pub is_outdated: bool,
+}
+
 #[derive(Properties, PartialEq)]
 pub struct SentenceProps {
     pub text: StatusText,
     /// The `data-kind`, for tests.
     #[prop_or_default]
     pub kind: Option<&'static str>,
+    /// Present if the text is a caption.
+    #[prop_or_default]
+    pub narration: Option<Narration>,
 }
 
 /// A sentence in a box of fixed height. A long one gets smaller type, so that the stage never moves.
@@ -55,10 +67,13 @@ pub fn SentenceView(props: &SentenceProps) -> Html {
         line_count(text, (width / scale, height / scale))
     });
     let clauses = text.lines.iter().zip(CLAUSE_TEST_IDS);
+    let narration = props.narration;
     html! {
         <div class="sentence" ref={node} data-testid="status-line" data-kind={props.kind}
             data-lines={line_count.to_string()}>
-            <p>
+            <p class={classes!(narration.filter(|it| it.is_outdated).map(|_| "outdated"))}
+                lang={narration.map(|it| it.lang.tag())} aria-live={narration.map(|_| "polite")}
+                data-testid={narration.map(|_| "caption")}>
                 { for clauses.map(|(clause, test_ids)| clause_view(clause, test_ids, lang)) }
                 <small data-testid="status-detail">
                     if let Some(remarks) = &text.remarks {

@@ -9,7 +9,7 @@ use quorate_classroom::systems::{RealSystem, SYSTEMS};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_session::active_run::sandbox;
 use quorate_session::share::{ShareIntent, ShareTab};
-use quorate_session::{Intent, Session, Tool, View};
+use quorate_session::{Intent, Pane, Session, Tool, View};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::ScenarioFile;
 use quorate_test_support::{all_scenarios, par_map};
@@ -164,6 +164,31 @@ fn row_of_an_article_stays_with_its_run() {
     user.dispatch(Intent::Undo);
     assert_eq!(user.session.scene().article_row(), Some(row));
     assert_eq!(user.reload().session.scene().article_row(), Some(row));
+}
+
+#[test]
+fn violation_replaces_the_caption_and_heads_the_next_one() {
+    let mut user = open(Intent::OpenPreset("vote-half-quorum"));
+    let is_alarm = |session: &Session| session.sentence(Pane::First).is_some_and(|it| it.is_alarm);
+    user.wait_for("the violation", |session| {
+        assert_eq!(session.narration().is_none(), is_alarm(session));
+        is_alarm(session)
+    });
+    user.wait_for("the conclusion", |session| session.is_at_conclusion());
+    let caption = user.session.narration().expect("a caption follows").en;
+    let mut sentence = user.session.sentence(Pane::First).unwrap();
+    sentence.narrate(caption);
+    let lines = sentence.text.lines;
+    assert!(
+        lines[0].headline.starts_with("Guarantee violated"),
+        "{lines:?}"
+    );
+    assert!(lines[0].body.contains("This is split brain"), "{lines:?}");
+
+    user.dispatch(Intent::LeaveTour);
+    assert_eq!(user.session.narration(), None);
+    user.dispatch(Intent::OpenPreset("vote-three-nodes"));
+    assert_eq!(user.session.narration(), None, "it has no captions");
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use quorate_core::i18n::{render, t};
 use quorate_core::{key, msg};
 use quorate_protocol_api::quorum::majority;
+use quorate_sim::scenario::file::Caption;
 use quorate_view::Layer;
 use quorate_view::outcome::{Activity, Severity};
 use quorate_view::status::{LineText, Reader, Status, StatusLine, StatusText};
@@ -21,6 +22,28 @@ pub struct Sentence {
     /// Whether the sentence is a prompt that replaces the status, which would reveal the answer to
     /// an open question.
     pub is_question: bool,
+}
+
+impl Sentence {
+    /// Replaces the text with a caption. An alarm keeps the headline that names the violation.
+    pub fn narrate(&mut self, caption: String) {
+        let is_violation = |line: &LineText| self.is_alarm && line.severity == Severity::Violation;
+        let alarm = std::mem::take(&mut self.text.lines)
+            .into_iter()
+            .find(is_violation);
+        let (severity, headline) = alarm.map_or((Severity::Neutral, String::new()), |line| {
+            (line.severity, line.headline)
+        });
+        self.text = StatusText {
+            lines: vec![LineText {
+                severity,
+                headline,
+                body: caption,
+            }],
+            remarks: None,
+            advice: None,
+        };
+    }
 }
 
 impl Player {
@@ -56,6 +79,23 @@ impl Player {
             status,
             text,
         })
+    }
+
+    /// Returns `true` if the captions of an example have the sentence's row. An example without captions
+    /// is told by its sentence.
+    pub fn is_narrated(&self) -> bool {
+        let active = &self.active_run;
+        self.tour().is_some() && !active.file_captions().is_empty() && active.second().is_none()
+    }
+
+    /// Returns the caption that replaces the sentence, unless a violation has happened since it appeared.
+    pub fn narration(&self) -> Option<Caption> {
+        let caption = self.is_narrated().then(|| self.caption())??;
+        let properties = self.active_run.panels().properties.iter();
+        let mut violations = properties.filter_map(|state| state.violated_at);
+        violations
+            .all(|violation| violation.at <= caption.at)
+            .then_some(caption)
     }
 
     /// Returns `true` while the first thing that has happened in the default sandbox is an undecided write.
