@@ -12,7 +12,7 @@ use super::App;
 use crate::context::Button;
 use crate::shell::{
     OverflowRow, Priority, RowItem, fault_tools, layout_switcher, main_button, manual_switch,
-    speed_picker, step_back_button, step_forward_button,
+    phases_switch, speed_picker, step_back_button, step_forward_button,
 };
 use crate::timeline::TimelineView;
 use crate::widgets::icons::{Icon, outline_icon};
@@ -141,10 +141,17 @@ impl App {
                 { outline_icon(Icon::Help) }<span>{ context.t(key!("legend.open")) }</span>
             </Button>
         };
-        let mut items = vec![
+        let phases = self
+            .session
+            .phases_switch()
+            .filter(|_| self.shows_flowchart());
+        let phases =
+            phases.map(|on| RowItem::new("phases", Priority::Rare, phases_switch(on, &context)));
+        let mut items = Vec::from_iter(phases);
+        items.extend([
             RowItem::new("legend", Priority::Rare, legend),
             RowItem::new("layouts", Priority::Low, layouts),
-        ];
+        ]);
         if self.session.view() == View::Explore {
             let details = RowItem::new("details", Priority::High, self.details_button());
             items.push(details.named(key!("panel.details"), self.named_controls()));

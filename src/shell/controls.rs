@@ -1,4 +1,4 @@
-//! The playback controls: step, play, speed and manual mode.
+//! The playback controls: step, play and speed, and the switches under More.
 
 use quorate_core::i18n::{Lang, format_duration};
 use quorate_core::ids::Micros;
@@ -55,9 +55,19 @@ pub(crate) fn main_button(button: MainButton, context: &AppContext) -> Html {
 
 pub(crate) fn manual_switch(on: bool, context: &AppContext) -> Html {
     html! {
-        <div class="manual-switch" title={context.t(key!("manual.switch_hint"))}>
+        <div class="menu-switch" title={context.t(key!("manual.switch_hint"))}>
             <Switch id="manual" {on} onchange={context.callback(Intent::ApplyAction(Action::Manual(!on)))}>
                 { context.t(key!("manual.switch")) }
+            </Switch>
+        </div>
+    }
+}
+
+pub(crate) fn phases_switch(on: bool, context: &AppContext) -> Html {
+    html! {
+        <div class="menu-switch phases-switch" title={context.t(key!("tools.phases_hint"))}>
+            <Switch id="phases" {on} onchange={context.callback(Intent::ShowPhases(!on))}>
+                { context.t(key!("tools.phases")) }
             </Switch>
         </div>
     }

@@ -19,7 +19,8 @@ mod toolbar;
 mod top_bar;
 
 pub(crate) use controls::{
-    clock_text, main_button, manual_switch, speed_picker, step_back_button, step_forward_button,
+    clock_text, main_button, manual_switch, phases_switch, speed_picker, step_back_button,
+    step_forward_button,
 };
 pub use full_status::{FullStatus, status_announcement};
 pub use logo::{logo, mini_gauge};

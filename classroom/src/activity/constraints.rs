@@ -34,6 +34,8 @@ impl Scene<'_> {
                 Some(staging) => staging.hidden_layers(is_open),
                 None => Layers::default(),
             },
+            // The articles draw such chains themselves.
+            decides_phases: staging.is_some() || self.article_row().is_some(),
             sequence_start: staging.map(Staging::sequence_start).unwrap_or_default(),
             scenario: self.scenario_kind(),
             acts_in_place: is_practice,

@@ -1,10 +1,10 @@
-//! Preferences: the language, the theme, motion and the side panel.
+//! Preferences: the language, the theme, motion, the side panel and the chain of phases.
 
 use quorate_core::i18n::Lang;
 
 use crate::{Intent, StartupParams, Storage, Theme, Tool, storage};
 
-/// The values of [`storage::DETAILS_KEY`].
+/// The values of [`storage::DETAILS_KEY`] and [`storage::PHASES_KEY`].
 const OPEN: &str = "open";
 const CLOSED: &str = "closed";
 
@@ -16,17 +16,21 @@ pub(crate) struct Preferences {
     pub reduced_motion: bool,
     /// Whether the user has left the side panel of the Explore view open.
     pub shows_details: bool,
+    /// Whether the user has turned on the chain of phases beside a flowchart.
+    pub shows_phases: bool,
 }
 
 impl Preferences {
     pub(crate) fn new(params: &StartupParams) -> Preferences {
-        let details = params.storage.get(storage::DETAILS_KEY);
+        let is_open = |key| params.storage.get(key).as_deref() == Some(OPEN);
         Preferences {
             lang: params.lang,
             saved_lang: params.lang,
             theme: params.theme,
             reduced_motion: params.reduced_motion,
-            shows_details: details.as_deref() == Some(OPEN),
+            shows_details: is_open(storage::DETAILS_KEY),
+            // An embedded page has no switch, and must look the same to all its readers.
+            shows_phases: params.embedded.is_none() && is_open(storage::PHASES_KEY),
         }
     }
 
@@ -49,6 +53,11 @@ impl Preferences {
     pub(crate) fn set_shows_details(&mut self, is_open: bool, storage: &dyn Storage) {
         storage.set(storage::DETAILS_KEY, if is_open { OPEN } else { CLOSED });
         self.shows_details = is_open;
+    }
+
+    pub(crate) fn set_shows_phases(&mut self, is_shown: bool, storage: &dyn Storage) {
+        storage.set(storage::PHASES_KEY, if is_shown { OPEN } else { CLOSED });
+        self.shows_phases = is_shown;
     }
 
     /// The key bindings that apply in every mode.

@@ -15,4 +15,6 @@ pub(crate) const PUBLIC_URL_KEY: &str = "quorate-public-url";
 pub(crate) const LAYOUT_KEY: &str = "quorate-layout";
 /// Key that says whether the user has left the side panel of the Explore view open.
 pub(crate) const DETAILS_KEY: &str = "quorate-details";
+/// Key that says whether the user has turned on the chain of phases.
+pub(crate) const PHASES_KEY: &str = "quorate-phases";
 pub const THEME_KEY: &str = "quorate-theme";

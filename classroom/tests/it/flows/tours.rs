@@ -13,6 +13,7 @@ use quorate_session::{Intent, Pane, Session, Tool, View};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::ScenarioFile;
 use quorate_test_support::{all_scenarios, par_map};
+use quorate_view::Layer;
 
 use super::user::{MS_PER_CLOCK_READING, TestUser, open_url, open_with_query};
 
@@ -164,6 +165,20 @@ fn row_of_an_article_stays_with_its_run() {
     user.dispatch(Intent::Undo);
     assert_eq!(user.session.scene().article_row(), Some(row));
     assert_eq!(user.reload().session.scene().article_row(), Some(row));
+}
+
+#[test]
+fn run_has_the_chain_of_phases_if_it_is_opened_from_an_article() {
+    let phases = |user: &TestUser| {
+        let cluster = &user.session.active_run().panels().cluster;
+        (cluster.shows(Layer::Steps), user.session.phases_switch())
+    };
+    let (article, row) = articles::rows().next().expect("there are rows");
+    let destination = row.runs[0].destination().expect("the run exists");
+    let mut user = open(OpenRun::new(article, row, destination).into());
+    assert_eq!(phases(&user), (true, None));
+    user.dispatch(Intent::OpenPreset("vote-three-nodes"));
+    assert_eq!(phases(&user), (false, Some(false)));
 }
 
 #[test]

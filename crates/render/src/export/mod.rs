@@ -70,7 +70,7 @@ pub struct RenderOptions {
     pub collapse_background: bool,
     /// The time at which an unanswered quiz question is asked. The export then hides the answer.
     pub pending_quiz_at: Option<Micros>,
-    /// The layers that would give away the answer to a question, or the solution of an exercise.
+    /// The layers to leave out, such as those that would give away the answer to a question.
     pub withheld: Layers,
     /// Whose count the flowchart shows.
     pub choice: UserChoice,

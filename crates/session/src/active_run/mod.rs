@@ -73,6 +73,8 @@ pub struct ActiveRun {
     /// The branch and pane that were selected at the last [`ActiveRun::sync_context`].
     context: CommandContext,
     constraints: Constraints,
+    /// A copy of the user's preference for the chain of phases.
+    wants_phases: bool,
 
     /// The scenario file of the document, cached from [`Origin::file`].
     file: Option<Rc<ScenarioFile>>,
@@ -107,6 +109,7 @@ impl ActiveRun {
             comparison: Comparison::default(),
             transient: Transient::default(),
             constraints: Constraints::default(),
+            wants_phases: false,
             file: None,
             is_prepared: false,
             is_default_sandbox: sandbox::is_default(&document.scenario),
@@ -187,6 +190,19 @@ impl ActiveRun {
 
     pub fn set_constraints(&mut self, constraints: Constraints) {
         self.constraints = constraints;
+    }
+
+    pub(crate) fn set_wants_phases(&mut self, wants_phases: bool) {
+        self.wants_phases = wants_phases;
+    }
+
+    fn hidden_layers(&self) -> Layers {
+        let layers = self.constraints.hidden_layers;
+        if self.constraints.decides_phases || self.wants_phases {
+            layers
+        } else {
+            layers.with(Layer::Steps)
+        }
     }
 
     /// Changes what is hidden, and removes it from the panels at once.
@@ -287,14 +303,16 @@ impl ActiveRun {
         self.selected_key().filter(|_| is_sharded).unwrap_or(Key(0))
     }
 
-    /// Returns the layers that would give away an answer or a solution, which exports must hide too.
+    /// Returns the layers that exports must hide too: those that would give away an answer or a solution, and
+    /// the chain of phases if it is off.
     pub fn withheld_layers(&self) -> Layers {
-        let layers = self.constraints.hidden_layers.held_back();
-        if self.hidden().includes_advice() {
-            layers.with(Layer::Advice)
-        } else {
-            layers
-        }
+        let hidden = self.hidden_layers();
+        let advice = self.hidden().includes_advice().then_some(Layer::Advice);
+        let steps = hidden.contains(Layer::Steps).then_some(Layer::Steps);
+        advice
+            .into_iter()
+            .chain(steps)
+            .fold(hidden.held_back(), Layers::with)
     }
 
     /// Returns the command that a client's Write or Read button would send.
@@ -359,7 +377,7 @@ impl ActiveRun {
     fn panel_options(&self) -> PanelOptions {
         PanelOptions {
             hidden: self.hidden(),
-            hidden_layers: self.constraints.hidden_layers,
+            hidden_layers: self.hidden_layers(),
             choice: UserChoice {
                 request: self.chosen_request(),
                 node: self.selected_node().filter(|_| self.is_focused()),

@@ -11,7 +11,7 @@ use quorate_run::{BranchId, BranchSummary, ClientOp, PropertyState, Run, RunPosi
 use quorate_view::outcome::ClientOutcome;
 use quorate_view::spotlight::{Spotlight, UserChoice};
 use quorate_view::status::{Status, status};
-use quorate_view::{ClusterView, Layers, NodeLabels, Side, Standing, cluster_view_showing};
+use quorate_view::{ClusterView, Layer, Layers, NodeLabels, Side, Standing, cluster_view_showing};
 
 use crate::Hidden;
 
@@ -47,8 +47,11 @@ pub struct PanelData {
 }
 
 impl PanelData {
+    /// Returns what the panels show by default, which leaves out the chain of phases.
     pub fn capture(run: &Run, diagnosis: Option<Rc<Diagnosis>>) -> PanelData {
-        PanelData::capture_showing(run, diagnosis, UserChoice::default())
+        let mut panels = PanelData::capture_showing(run, diagnosis, UserChoice::default());
+        panels.hide(Hidden::Nothing, Layers::default().with(Layer::Steps));
+        panels
     }
 
     pub(super) fn capture_showing(

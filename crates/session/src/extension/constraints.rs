@@ -19,6 +19,9 @@ pub struct Constraints {
     pub stop: Option<Stop>,
     pub hidden: Hidden,
     pub hidden_layers: Layers,
+    /// Whether `hidden_layers` alone decides about the chain of phases. Otherwise it is hidden until the user
+    /// turns it on.
+    pub decides_phases: bool,
     /// The sequence diagram leaves out what happened before this time.
     pub sequence_start: Micros,
     pub scenario: ScenarioKind,

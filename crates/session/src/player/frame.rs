@@ -100,6 +100,8 @@ impl Player {
     /// Updates the panel data and reacts to what is new in it, for example by pausing at a violation.
     /// Returns `true` if anything changed.
     pub(crate) fn refresh(&mut self) -> bool {
+        self.active_run
+            .set_wants_phases(self.preferences.shows_phases);
         self.toasts
             .dismiss_other_contexts(self.active_run.context_id());
         if self.active_run.is_replaying() {

@@ -254,6 +254,12 @@ impl Player {
         self.preferences.reduced_motion
     }
 
+    /// Returns the position of the switch for the chain of phases, or `None` if the extension decides about it.
+    pub fn phases_switch(&self) -> Option<bool> {
+        let is_offered = !self.active_run.constraints().decides_phases;
+        is_offered.then_some(self.preferences.shows_phases)
+    }
+
     pub fn search(&self) -> &SearchController {
         &self.search
     }

@@ -186,6 +186,11 @@ impl Session {
                 player.preferences.set_theme(theme, &*player.storage);
                 player.effects.push(BrowserEffect::ApplyPreferences);
             }
+            Intent::ShowPhases(is_shown) => {
+                player
+                    .preferences
+                    .set_shows_phases(is_shown, &*player.storage);
+            }
             Intent::Layout(layout) => player.choose_layout(layout),
             Intent::ShowRequest(id) => active.show_request(id)?,
             Intent::ReturnToPresent => active.return_to_present(),
@@ -282,6 +287,7 @@ fn interrupts_replay(intent: &Intent) -> bool {
             | Intent::Language(_)
             | Intent::OverrideLanguage(_)
             | Intent::Theme(_)
+            | Intent::ShowPhases(_)
             | Intent::Layout(_)
             | Intent::Panel(_)
             | Intent::Menu(_)

@@ -1,7 +1,8 @@
 //! The bar below the stage: its main button, its timeline and Details.
 
 use quorate_core::ids::ClientId;
-use quorate_session::{Intent, MainButton, Panel, Session};
+use quorate_session::{Intent, MainButton, Pane, Panel, Session, Tool};
+use quorate_view::Layer;
 use quorate_view::pace::horizon;
 
 use super::user::{TestUser, open_with_query};
@@ -24,6 +25,40 @@ fn main_button_says_pause_only_while_something_can_move() {
     user.dispatch(Intent::TogglePlay);
     wait_for_rest(&mut user);
     assert_eq!(user.session.main_button(), MainButton::Replay);
+}
+
+#[test]
+fn chain_of_phases_follows_its_switch_in_every_run() {
+    let assert_shown = |user: &TestUser, is_shown: bool| {
+        let active = user.session.active_run();
+        for pane in [Pane::First, Pane::Second] {
+            assert_eq!(
+                active.in_pane(pane).panels().cluster.shows(Layer::Steps),
+                is_shown
+            );
+        }
+        assert_eq!(active.withheld_layers().contains(Layer::Steps), !is_shown);
+        assert_eq!(user.session.phases_switch(), Some(is_shown));
+    };
+    let mut user = open_with_query(&[("view", "explore")]);
+    assert_shown(&user, false);
+    for is_shown in [true, false] {
+        user.dispatch(Intent::ShowPhases(is_shown));
+        for intent in [
+            WRITE,
+            Intent::Undo,
+            Intent::SetParam("nodes", 7),
+            Intent::Undo,
+            Intent::OpenTool(Tool::Compare),
+            Intent::OpenPreset("vote-three-nodes"),
+            Intent::GoHome,
+        ] {
+            user.dispatch(intent);
+            assert_shown(&user, is_shown);
+        }
+        user = user.reload();
+        assert_shown(&user, is_shown);
+    }
 }
 
 #[test]
