@@ -92,7 +92,8 @@ impl ChartBuilder<'_> {
         request: &Request,
     ) {
         let phase = shown.tally.phase;
-        if shown.has_decided() {
+        // A quorum that decides, where it should only begin the next round, has skipped that round.
+        if shown.has_decided() && !shown.tally.subject.has_next_round() {
             for (index, state) in phases.iter_mut().enumerate().take(answer).skip(phase + 1) {
                 *state = if self.cluster.progress.is_active(index) {
                     StepState::Active

@@ -6,13 +6,14 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::Key;
 use quorate_protocol_api::tally::{Subject, Tally};
+use quorate_protocol_api::view_model::Phase;
 use quorate_protocol_api::{Protocol as _, SlotContent};
 use quorate_run::Run;
 use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
 use quorate_test_support::{all_scenarios, millis, open_scenario, scenario_with};
 use quorate_view::count::{Passage, Vote};
-use quorate_view::flow::{Chart, Seats};
+use quorate_view::flow::{Chart, Seats, StepState};
 use quorate_view::request_row::rewind_to_outcome;
 use quorate_view::spotlight::UserChoice;
 use quorate_view::wording::{Tone, Wordings};
@@ -645,4 +646,24 @@ fn only_nodes_that_can_hear_an_abort_strike_its_value_out() {
     let nodes = cluster_view(&run).nodes.into_iter();
     let struck = nodes.filter(|node| matches!(node.labels.write, Some(UnappliedWrite::Lost(_))));
     assert_eq!(Vec::from_iter(struck.map(|node| node.id)), [NodeId(0)]);
+}
+
+#[test]
+fn chain_does_not_shade_a_round_that_a_broken_rule_skips() {
+    use StepState::{Done, NotReached};
+    for id in ["broadcast-skip-ready", "pbft-skip-commit"] {
+        let mut run = built_in_run(id);
+        let phases = run.protocol_info().phases;
+        let reply = phases.iter().position(|it| *it == Phase::ANSWER).unwrap();
+        let mut has_decided = false;
+        for time_ms in (1..30).map(|n| 5 * n * n) {
+            run.advance_to(millis(time_ms));
+            let cluster = cluster_view(&run);
+            for chart in (0..cluster.sides.len()).filter_map(|side| cluster.chart(side)) {
+                assert_eq!(chart.steps[reply - 1], NotReached, "{id} at {time_ms} ms");
+                has_decided |= chart.steps[reply - 2] == Done;
+            }
+        }
+        assert!(has_decided, "{id}");
+    }
 }
