@@ -73,7 +73,9 @@ async fn read_in_doubt_completes_when_the_proposer_returns() {
     use_tool("tool-kill", &[1, 3, 4], "tool-cancel").await;
     expect_node(4, "up").await;
     set_max_speed().await;
-    // The read is queued until the client has given up on its write.
+    // Playback holds before the write times out, and the client has no Read button during a hold.
+    click("hold-time-out").await;
+    find_text("client-A", "timed out").await;
     click("read-A").await;
     find_text("status-body", "x = 2 is in doubt on node 2,").await;
     find("hold-time-out").await;
