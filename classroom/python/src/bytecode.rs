@@ -207,13 +207,15 @@ impl CodeObject {
     /// Runs live-variable analysis, a backward dataflow pass iterated to a fixed point.
     pub(crate) fn compute_liveness(&mut self) {
         self.live_slots = vec![0; self.ops.len() + 1];
+        let handlers: Vec<Option<u32>> = (0..self.ops.len() as u32)
+            .map(|pc| Some(self.handler_at(pc)?.target))
+            .collect();
         let mut changed = true;
         while changed {
             changed = false;
-            for pc in (0..self.ops.len()).rev() {
-                let handler = self.handler_at(pc as u32);
-                let live = self.live_at(pc)
-                    | handler.map_or(0, |handler| self.live_slots[handler.target as usize]);
+            for (pc, handler) in handlers.iter().enumerate().rev() {
+                let live =
+                    self.live_at(pc) | handler.map_or(0, |target| self.live_slots[target as usize]);
                 changed |= live != self.live_slots[pc];
                 self.live_slots[pc] = live;
             }

@@ -146,7 +146,10 @@ impl Parser {
         };
         while !self.at_punct("}") {
             if self.eat_punct("**") {
-                merged.extend([dict(std::mem::take(&mut pairs)), self.parse_or()?]);
+                merged.extend([
+                    dict(std::mem::take(&mut pairs)),
+                    self.nested(Parser::parse_or)?,
+                ]);
                 if !self.eat_punct(",") {
                     break;
                 }
@@ -200,12 +203,13 @@ impl Parser {
         let offset = element.offset;
         let mut clauses = Vec::new();
         while self.eat_keyword("for") {
-            let target = self.parse_targets()?;
+            self.count_link(offset)?;
+            let target = self.nested(Parser::parse_targets)?;
             self.expect_keyword("in")?;
-            let iterable = self.parse_or()?;
+            let iterable = self.nested(Parser::parse_or)?;
             let mut conditions = Vec::new();
             while self.eat_keyword("if") {
-                conditions.push(self.parse_or()?);
+                conditions.push(self.nested(Parser::parse_or)?);
             }
             clauses.push(ForClause {
                 target,

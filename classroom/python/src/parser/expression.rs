@@ -2,10 +2,9 @@
 
 use quorate_core::msg;
 
-use super::{MAX_POSTFIX_OPS, Parser};
+use super::Parser;
 use crate::ast::{
-    BinaryOp, Call, CompareOp, CompileResult, Expr, ExprKind, compile_error, unsupported_error,
-    unsupported_feature,
+    BinaryOp, Call, CompareOp, CompileResult, Expr, ExprKind, compile_error, unsupported_feature,
 };
 use crate::lexer::Token;
 use crate::value::Val;
@@ -250,10 +249,7 @@ impl Parser {
                 return Ok(value);
             };
             value = Expr { offset, kind };
-            self.postfix_count += 1;
-            if self.postfix_count > MAX_POSTFIX_OPS {
-                return unsupported_error(offset, msg!("python.nesting_too_deep"));
-            }
+            self.count_link(offset)?;
         }
     }
 

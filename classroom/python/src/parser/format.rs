@@ -58,7 +58,7 @@ impl Parser {
     }
 
     fn parse_field(
-        &self,
+        &mut self,
         field: &ReplacementField<'_>,
         offset: SourceOffset,
         parts: &mut Vec<(Expr, String)>,
@@ -85,24 +85,36 @@ impl Parser {
             offset: to_source_offset(error.offset),
             ..error
         })?;
-        for token in &mut tokens {
-            token.1 = to_source_offset(token.1);
+        for (token, offset) in &mut tokens {
+            *offset = to_source_offset(*offset);
+            if let Token::FString(_, contents) = token {
+                *contents = to_source_offset(*contents);
+            }
         }
-        let mut parser = Parser::new(tokens, self.depth + 1);
-        let value = parser.parse_expr_list()?;
-        if parser.peek() != &Token::Newline {
-            let found = parser.describe_next();
-            return compile_error(
-                parser.offset(),
-                msg!("python.expected_newline", found = found),
-            );
-        }
+        let value = self.parse_embedded(tokens)?;
         let value = match conversion {
             Some(function) => Expr::literal(offset, builtin_value(function)).call(vec![value]),
             None => value,
         };
         parts.push((value, field.spec.to_owned()));
         Ok(())
+    }
+
+    /// Parses `tokens` as an expression that counts toward the limits of the current statement.
+    fn parse_embedded(&mut self, tokens: Vec<(Token, SourceOffset)>) -> CompileResult<Expr> {
+        let outer_tokens = std::mem::replace(&mut self.tokens, tokens);
+        let outer_next = std::mem::take(&mut self.next);
+        let value = self.parse_expr_list()?;
+        if self.peek() != &Token::Newline {
+            let found = self.describe_next();
+            return compile_error(
+                self.offset(),
+                msg!("python.expected_newline", found = found),
+            );
+        }
+        self.tokens = outer_tokens;
+        self.next = outer_next;
+        Ok(value)
     }
 }
 

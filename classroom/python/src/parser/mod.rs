@@ -17,9 +17,9 @@ use crate::lexer::{Token, lex};
 /// The maximum nesting depth, which keeps recursion within the small WebAssembly stack.
 const MAX_DEPTH: u32 = 40;
 
-/// The maximum number of postfix operators (`.name`, `(…)` and `[…]`) per statement. They are
-/// parsed in a loop but still deepen the tree.
-const MAX_POSTFIX_OPS: u32 = 400;
+/// The maximum number of links per statement. A *link* is parsed in a loop, but is compiled by
+/// recursion: a postfix operator (`.name`, `(…)` or `[…]`), or a `for` in a comprehension.
+const MAX_LINKS: u32 = 400;
 
 const KEYWORDS: [&str; 35] = [
     "False", "None", "True", "and", "as", "assert", "async", "await", "break", "class", "continue",
@@ -31,7 +31,7 @@ const KEYWORDS: [&str; 35] = [
 const UNSUPPORTED_KEYWORDS: [&str; 4] = ["async", "await", "with", "yield"];
 
 pub(crate) fn parse(source: &str) -> CompileResult<Vec<Stmt>> {
-    let mut parser = Parser::new(lex(source)?, 0);
+    let mut parser = Parser::new(lex(source)?);
     let mut program = Vec::new();
     while parser.peek() != &Token::Eof {
         if parser.peek() == &Token::Indent {
@@ -46,7 +46,7 @@ struct Parser {
     tokens: Vec<(Token, SourceOffset)>,
     next: usize,
     depth: u32,
-    postfix_count: u32,
+    link_count: u32,
     /// The class whose body is being parsed.
     class_name: Option<String>,
     /// Each name such as `__term` so far, and the class in which it occurs.
@@ -54,12 +54,12 @@ struct Parser {
 }
 
 impl Parser {
-    fn new(tokens: Vec<(Token, SourceOffset)>, depth: u32) -> Parser {
+    fn new(tokens: Vec<(Token, SourceOffset)>) -> Parser {
         Parser {
             tokens,
             next: 0,
-            depth,
-            postfix_count: 0,
+            depth: 0,
+            link_count: 0,
             class_name: None,
             private_names: Vec::new(),
         }
@@ -112,7 +112,8 @@ impl Parser {
         found
     }
 
-    /// Runs `parse` one nesting level deeper, enforcing [`MAX_DEPTH`].
+    /// Runs `parse` one nesting level deeper, enforcing [`MAX_DEPTH`]. Every cycle of calls in the
+    /// parser must pass through here.
     fn nested<T>(
         &mut self,
         parse: impl FnOnce(&mut Parser) -> CompileResult<T>,
@@ -124,6 +125,15 @@ impl Parser {
         let result = parse(self)?;
         self.depth -= 1;
         Ok(result)
+    }
+
+    /// Counts a link, enforcing [`MAX_LINKS`].
+    fn count_link(&mut self, offset: SourceOffset) -> CompileResult<()> {
+        self.link_count += 1;
+        if self.link_count > MAX_LINKS {
+            return unsupported_error(offset, msg!("python.nesting_too_deep"));
+        }
+        Ok(())
     }
 
     /// Describes the next token for an error message.

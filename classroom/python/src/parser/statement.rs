@@ -42,7 +42,7 @@ const AUG_ASSIGN_OPERATORS: [(&str, BinaryOp); 12] = [
 impl Parser {
     /// Parses one compound statement, or one line of simple statements.
     pub(super) fn parse_stmt(&mut self, statements: &mut Vec<Stmt>) -> CompileResult<()> {
-        self.postfix_count = 0;
+        self.link_count = 0;
         let offset = self.offset();
         if self.at_punct("@") || self.at_keyword("def") || self.at_keyword("class") {
             let kind = self.parse_definition()?;

@@ -89,6 +89,7 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
     // Name resolution
     ("if 2 > majorty: pass", 1, "did_you_mean"),
     ("a = something", 1, "undefined_name"),
+    ("a = 1\nb = f\"{f'{something}'}\"", 2, "undefined_name"),
     ("self.a = 1\na = a + self.a\na = b", 3, "undefined_name"),
     ("self.a = 1\nprint(a)", 2, "write_self"),
     ("print(self.abc)", 1, "never_set"),

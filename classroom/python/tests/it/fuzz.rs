@@ -5,6 +5,7 @@
 
 use std::fmt::Write as _;
 
+use quorate_core::key;
 use quorate_python::compiler::compile;
 use quorate_python::value::{Val, str_value};
 use quorate_test_support::tier;
@@ -132,6 +133,38 @@ fn programs_with_a_replaced_line_do_not_panic() {
             compiled += u32::from(compile_and_run(&lines.join("\n")));
         }
         assert!(compiled > count / 20, "only {compiled} programs compiled");
+    });
+}
+
+/// Each way of nesting is tried at every depth up to far beyond the limit, so the deepest program
+/// that is accepted is compiled too.
+#[test]
+fn deep_nesting_is_refused_before_the_stack_overflows() {
+    let nestings = [
+        ("[1 for x in ", "]"),
+        ("[1 for x in x if ", "]"),
+        ("[1 for ", " in x]"),
+        ("{**", "}"),
+        ("", ".x"),
+        ("", ".get()"),
+        ("", "[0]"),
+        ("", " for x in x"),
+    ];
+    run_with_small_stack(move || {
+        let error = |expression: &str| {
+            let program = format!("class Node:\n def write(self, x):\n  y = [{expression}]");
+            compile(&program).err().map(|error| error.message.key)
+        };
+        let too_deep = Some(key!("python.nesting_too_deep"));
+        for (open, close) in nestings {
+            let nest = |depth| format!("{}x{}", open.repeat(depth), close.repeat(depth));
+            let limit = (1..1_000).find(|depth| error(&nest(*depth)) == too_deep);
+            assert!(limit.is_some(), "{open}x{close}");
+            assert_eq!(error(&nest(1_000)), too_deep, "{open}x{close}");
+        }
+        let links = ".x".repeat(300);
+        let f_strings = format!("f\"{{f'{{x{links}}}'{links}}}\"{links}");
+        assert_eq!(error(&f_strings), too_deep);
     });
 }
 
