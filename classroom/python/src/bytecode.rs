@@ -276,6 +276,11 @@ pub struct Program {
 
 impl Program {
     pub fn resolve(&self, name: Symbol) -> &str {
+        self.shared_name(name)
+    }
+
+    /// Like [`Self::resolve`], for a value that keeps the name and should not copy it.
+    pub(crate) fn shared_name(&self, name: Symbol) -> &Rc<str> {
         &self.symbols[usize::from(name.0)]
     }
 

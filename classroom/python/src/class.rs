@@ -130,11 +130,11 @@ impl Instance {
         self.position(name).map(|index| &self.values[index])
     }
 
-    pub(crate) fn set(&mut self, name: &str, val: Val) {
+    pub(crate) fn set(&mut self, name: &Rc<str>, val: Val) {
         if let Some(index) = self.position(name) {
             self.values[index] = val;
         } else {
-            self.names.push(name.into());
+            self.names.push(name.clone());
             self.values.push(val);
         }
     }

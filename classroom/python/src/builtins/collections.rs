@@ -76,6 +76,7 @@ fn update(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 
 fn total(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let pairs = index::pairs(vm, args.first()).to_vec();
+    vm.charge_copies(pairs.len())?;
     pairs.iter().try_fold(Val::Int(0), |sum, (_, count)| {
         operators::binary_op(vm, BinaryOp::Add, &sum, count)
     })

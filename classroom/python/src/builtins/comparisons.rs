@@ -38,8 +38,8 @@ pub(crate) fn compare(
         return Err(unsupported("[…] == {…}"));
     }
     Ok(Val::Bool(match comparison {
-        CompareOp::Is => is_same_object(a, b)?,
-        CompareOp::IsNot => !is_same_object(a, b)?,
+        CompareOp::Is => is_same_object(vm, a, b)?,
+        CompareOp::IsNot => !is_same_object(vm, a, b)?,
         CompareOp::In => contains(vm, a, b)?,
         CompareOp::NotIn => !contains(vm, a, b)?,
         CompareOp::Equal | CompareOp::NotEqual => {
@@ -85,7 +85,8 @@ fn compare_order(vm: &mut Vm<'_>, comparison: CompareOp, a: &Val, b: &Val) -> Ru
 
 /// Evaluates `a is b`. Immutable values have no identity here, so two equal ones may or may not be the
 /// same object in CPython.
-fn is_same_object(a: &Val, b: &Val) -> RuntimeResult<bool> {
+fn is_same_object(vm: &Vm<'_>, a: &Val, b: &Val) -> RuntimeResult<bool> {
+    vm.charge_comparing(a, b);
     match a {
         _ if a != b => Ok(false),
         Val::Int(number) if SHARED_INTEGERS.contains(number) => Ok(true),
@@ -114,7 +115,10 @@ fn contains(vm: &Vm<'_>, val: &Val, container: &Val) -> RuntimeResult<bool> {
         check_hashable(vm, val)?;
     }
     match (val, container) {
-        (Val::Str(part), Val::Str(container)) => Ok(container.contains(&**part)),
+        (Val::Str(part), Val::Str(container)) => {
+            vm.charge_scan(part.len() + container.len());
+            Ok(container.contains(&**part))
+        }
         (_, Val::Str(_)) => Err(vm_error!(
             TypeError,
             "python.expected_string",

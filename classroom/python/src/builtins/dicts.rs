@@ -95,7 +95,10 @@ fn items(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 
 fn pop(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     match (lookup(vm, args)?, args.positional.get(2)) {
-        (Some((position, _)), _) => Ok(entries_mut(vm, args).remove(position).1),
+        (Some((position, _)), _) => {
+            vm.charge_shift(args.first(), position);
+            Ok(entries_mut(vm, args).remove(position).1)
+        }
         (None, Some(default)) => Ok(default.clone()),
         (None, None) => key_error(vm, args.second()),
     }

@@ -32,6 +32,7 @@ pub(crate) fn format_value(vm: &mut Vm<'_>, val: &Val, spec: &Val) -> RuntimeRes
 
 /// Implements `template % operand` for `%s`, `%r`, `%d` and `%%`.
 pub(super) fn percent_format(vm: &Vm<'_>, template: &str, operand: &Val) -> RuntimeResult<Val> {
+    vm.charge_copies(template.len())?;
     let values = as_tuple(&vm.heap, operand).unwrap_or(std::slice::from_ref(operand));
     let mut values = values.iter();
     let mut output = String::new();

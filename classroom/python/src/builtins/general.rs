@@ -13,6 +13,7 @@ pub(crate) fn print(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
         None | Some(Val::None) => " ",
         Some(separator) => expect_str(vm, separator)?,
     };
+    vm.charge_copies(separator.len() * args.positional.len())?;
     let mut parts = Vec::new();
     for part in &args.positional {
         parts.push(vm.format(part, false)?.text);

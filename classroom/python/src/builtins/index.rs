@@ -58,6 +58,7 @@ pub(crate) fn get(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeR
     match container {
         Val::Tuple(items) => Ok(items[resolve_index(vm, subscript, items.len())?].clone()),
         Val::Str(items) => {
+            vm.charge_scan(items.len());
             let subscript = resolve_index(vm, subscript, items.chars().count())?;
             let ch: String = items.chars().skip(subscript).take(1).collect();
             Ok(str_value(&ch))
@@ -161,6 +162,7 @@ pub(crate) fn delete(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> Runti
             ));
         }
     };
+    vm.charge_shift(container, position);
     match vm.object_mut(*address) {
         Obj::List(items, _) => drop(items.remove(position)),
         Obj::Dict(pairs, _) => drop(pairs.remove(position)),

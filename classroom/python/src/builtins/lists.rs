@@ -58,6 +58,7 @@ fn append(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 
 fn appendleft(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     append(vm, args)?;
+    vm.charge_shift(args.first(), 0);
     items_mut(vm, args.first()).rotate_right(1);
     Ok(Val::None)
 }
@@ -65,6 +66,7 @@ fn appendleft(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 fn popleft(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let length = items_mut(vm, args.first()).len();
     let position = resolve_index(vm, &Val::Int(0), length)?;
+    vm.charge_shift(args.first(), position);
     Ok(items_mut(vm, args.first()).remove(position))
 }
 
@@ -86,6 +88,7 @@ fn insert(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
         position
     };
     let position = position.clamp(0, length as i64) as usize;
+    vm.charge_shift(args.first(), position);
     items_mut(vm, args.first()).insert(position, args.positional[2].clone());
     Ok(Val::None)
 }
@@ -94,6 +97,7 @@ fn pop(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let length = items_mut(vm, args.first()).len();
     let last = Val::Int(-1);
     let position = resolve_index(vm, args.positional.get(1).unwrap_or(&last), length)?;
+    vm.charge_shift(args.first(), position);
     Ok(items_mut(vm, args.first()).remove(position))
 }
 
@@ -139,6 +143,7 @@ fn sort_list(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 }
 
 fn reverse(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    vm.charge_shift(args.first(), 0);
     items_mut(vm, args.first()).reverse();
     Ok(Val::None)
 }

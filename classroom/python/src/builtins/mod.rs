@@ -352,6 +352,10 @@ fn run(
             found = arg_count as u32
         ));
     }
+    for arg in &positional {
+        vm.charge_contents(arg);
+    }
+    vm.check_budget()?;
     (builtin.run)(
         vm,
         &CallArgs {

@@ -251,6 +251,7 @@ fn object_op(vm: &mut Vm<'_>, operator: BinaryOp, a: &Val, b: &Val) -> RuntimeRe
                 (DictKind::Plain, DictKind::Default(_) | DictKind::Ordered) => other_kind,
                 _ => kind,
             };
+            vm.charge_copies(pairs.len())?;
             let merged = Obj::Dict(pairs.clone(), kind.clone());
             let merged = vm.allocate(merged);
             dicts::insert_all(vm, &merged, b)?;

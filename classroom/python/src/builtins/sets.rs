@@ -1,6 +1,7 @@
 //! The `set` constructor and set methods. Sets are stored as sorted vectors, so equal sets have
 //! identical representations.
 
+use std::cell::OnceCell;
 use std::cmp::Ordering;
 
 use super::lists::{clear, items_mut};
@@ -8,7 +9,7 @@ use super::number::reject_opaque;
 use super::{Builtin, CallArgs, builtin, comparisons, general, operators};
 use crate::ast::{BinaryOp, CompareOp};
 use crate::error::vm_error;
-use crate::value::{Obj, Val, as_instance, as_tuple, display_string};
+use crate::value::{Obj, Val, as_instance, as_tuple};
 use crate::vm::{RuntimeResult, Vm};
 
 pub(crate) const METHODS: &[Builtin] = &[
@@ -90,10 +91,10 @@ fn insert(vm: &Vm<'_>, set: &mut Vec<Val>, val: Val) -> RuntimeResult<()> {
     }
     vm.check_size(set.len() + 1)?;
     // Values that Python cannot compare are ordered by their string form.
+    let text = OnceCell::new();
     let order = |item: &Val| {
         let order = vm.compare_values(item, &val);
-        order
-            .unwrap_or_else(|_| display_string(&vm.heap, item).cmp(&display_string(&vm.heap, &val)))
+        order.unwrap_or_else(|_| vm.display(item).cmp(text.get_or_init(|| vm.display(&val))))
     };
     let position = set.iter().position(|item| order(item) == Ordering::Greater);
     set.insert(position.unwrap_or(set.len()), val);
@@ -147,6 +148,7 @@ fn remove(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 
 /// Removes and returns the smallest element.
 fn pop(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    vm.charge_shift(args.first(), 0);
     let items = items_mut(vm, args.first());
     if items.is_empty() {
         return Err(vm_error!(KeyError, "python.empty_sequence", name = "pop"));

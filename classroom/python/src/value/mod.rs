@@ -15,11 +15,14 @@ use crate::ast::Symbol;
 use crate::builtins::BuiltinId;
 use crate::bytecode::FunctionIndex;
 use crate::class::{ClassId, ClassKind, EnumMember, Instance};
-pub(crate) use repr::BoundedString;
+pub(crate) use repr::{BoundedString, MAX_DISPLAY_LEN};
 pub use repr::{display_string, write_display};
 
 /// The maximum number of items in a list, dict or set, and of bytes in a string.
 pub(crate) const MAX_COLLECTION_LEN: usize = 10_000;
+
+/// The number of bytes of text that count as one value toward the limits on memory.
+pub(crate) const BYTES_PER_VALUE: usize = 16;
 
 /// A float other than NaN and negative zero, so that equal values have equal bits.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -288,6 +291,7 @@ pub fn is_truthy(heap: &[Obj], val: &Val) -> bool {
         Val::Bool(flag) => *flag,
         Val::Int(value) => *value != 0,
         Val::Float(value) => value.get() != 0.0,
+        Val::Str(string) => !string.is_empty(),
         _ => length(heap, val) != Some(0),
     }
 }
@@ -350,7 +354,7 @@ pub(crate) fn type_name(heap: &[Obj], val: &Val) -> LocalizedMsg {
 }
 
 /// Returns the number of values nested in `val`, including itself, capped at `limit`. Strings also
-/// count one per 16 bytes, and references are not followed.
+/// count one per [`BYTES_PER_VALUE`], and references are not followed.
 ///
 /// Immutable values are compared, hashed and dropped recursively, so their depth has to be limited
 /// too: nesting deeper than 20 levels returns the cap.
@@ -358,7 +362,7 @@ pub(crate) fn nested_size(val: &Val, limit: usize) -> usize {
     fn charge(val: &Val, depth: u8, remaining: &mut usize) {
         let parts = match val {
             Val::Str(string) => {
-                *remaining = remaining.saturating_sub(string.len() / 16);
+                *remaining = remaining.saturating_sub(string.len() / BYTES_PER_VALUE);
                 &[]
             }
             Val::Tuple(parts) => &**parts,

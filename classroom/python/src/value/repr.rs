@@ -8,10 +8,13 @@ use crate::class::{ClassId, ClassKind, Instance};
 use crate::error::ExceptionType;
 
 /// Values displayed in the UI are truncated after this many bytes.
-const MAX_DISPLAY_LEN: usize = 500;
+pub(crate) const MAX_DISPLAY_LEN: usize = 500;
 
 /// Limits recursion, since a list can contain itself.
 const MAX_DEPTH: u8 = 30;
+
+/// Formatting a value takes about as long as scanning this many bytes.
+const VALUE_SCAN_LEN: usize = 64;
 
 /// Returns `str(val)`, truncated for display.
 pub fn display_string(heap: &[Obj], val: &Val) -> String {
@@ -24,10 +27,7 @@ pub fn display_string(heap: &[Obj], val: &Val) -> String {
 pub fn write_display(heap: &[Obj], val: &Val, quoted: bool, text: &mut String) {
     let mut formatter = BoundedString::new(heap, MAX_DISPLAY_LEN);
     formatter.push(val, quoted);
-    text.push_str(&formatter.text);
-    if formatter.is_full() {
-        text.push('…');
-    }
+    text.push_str(&formatter.into_display());
 }
 
 /// A formatter that stops writing once its output exceeds a length limit.
@@ -36,6 +36,8 @@ pub(crate) struct BoundedString<'a> {
     max_len: usize,
     depth: u8,
     pub text: String,
+    /// The work done so far, in scanned bytes. It can far exceed the length of the text.
+    pub scanned_len: usize,
     /// A random number, a large integer or incomplete replies that the text only describes.
     pub unknown: Option<Val>,
 }
@@ -47,6 +49,7 @@ impl<'a> BoundedString<'a> {
             max_len,
             depth: 0,
             text: String::new(),
+            scanned_len: 0,
             unknown: None,
         }
     }
@@ -54,6 +57,14 @@ impl<'a> BoundedString<'a> {
     /// Returns whether the output has exceeded the limit.
     pub(crate) fn is_full(&self) -> bool {
         self.text.len() > self.max_len
+    }
+
+    /// Returns the text, with an ellipsis if it is truncated.
+    pub(crate) fn into_display(mut self) -> String {
+        if self.is_full() {
+            self.text.push('…');
+        }
+        self.text
     }
 
     /// Appends `repr(val)` if `quoted` is set, and `str(val)` otherwise.
@@ -66,6 +77,7 @@ impl<'a> BoundedString<'a> {
         {
             self.unknown = Some(val.clone());
         }
+        self.scanned_len += VALUE_SCAN_LEN;
         self.depth += 1;
         match val {
             Val::Str(text) if quoted => self.push_quoted(text),
@@ -83,6 +95,7 @@ impl<'a> BoundedString<'a> {
         while !self.text.is_char_boundary(end) {
             end += 1;
         }
+        self.scanned_len += self.text.len() - end;
         self.text.truncate(end);
     }
 
@@ -136,6 +149,7 @@ impl<'a> BoundedString<'a> {
     }
 
     fn push_dict(&mut self, pairs: &[(Val, Val)], kind: &DictKind) {
+        self.scanned_len += pairs.len() * VALUE_SCAN_LEN;
         let mut pairs: Vec<&(Val, Val)> = pairs.iter().collect();
         // The text before and after all entries, and that before, within and after each one.
         let (open, close, [before, within, after]) = match kind {

@@ -9,6 +9,9 @@ use crate::class::{ClassId, ClassKind, Instance, MethodKind};
 use crate::error::{VmError, unsupported, vm_error};
 use crate::value::{Obj, Val};
 
+/// The number of a function's variables that the fixed cost of calling it covers.
+const FREE_SLOTS: usize = 32;
+
 impl Vm<'_> {
     /// Calls a function value. `keywords` names the trailing arguments.
     pub(super) fn call_value(
@@ -53,7 +56,7 @@ impl Vm<'_> {
             ClassKind::Enum => return Err(unsupported(&format!("{class_name}(…)"))),
             ClassKind::Exception if init.is_some() || keywords.is_empty() => {
                 let positional = args[..args.len() - keywords.len()].to_vec();
-                instance.set("args", self.new_tuple(positional)?);
+                instance.set(&"args".into(), self.new_tuple(positional)?);
             }
             _ if init.is_none() && !args.is_empty() => {
                 return Err(vm_error!(
@@ -232,6 +235,7 @@ impl Vm<'_> {
                 _ => continue,
             };
         }
+        self.charge_copies(function.slots.len().saturating_sub(FREE_SLOTS))?;
         let mut vals = Vec::with_capacity(function.slots.len() + 4);
         if function.is_node_method {
             vals.push(Val::Node(self.me));

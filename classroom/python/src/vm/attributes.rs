@@ -161,8 +161,9 @@ impl Vm<'_> {
             }
             Val::Class(class) => self.set_class_attribute(*class, name_str, val)?,
             Val::Ref(address) if as_instance(&self.heap, object).is_some() => {
+                let name = self.program.shared_name(name);
                 if let Obj::Instance(instance) = self.object_mut(*address) {
-                    instance.set(name_str, val);
+                    instance.set(name, val);
                 }
             }
             Val::Function(_) | Val::Closure(_) | Val::EnumMember(_) => {

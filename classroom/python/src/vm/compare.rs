@@ -5,6 +5,7 @@
 //! instruction. It also fails if it has compared a value that is not known yet.
 
 use std::cmp::Ordering;
+use std::mem::discriminant;
 
 use super::{RuntimeResult, Vm};
 use crate::builtins::number::reject_opaque;
@@ -59,11 +60,33 @@ impl Vm<'_> {
                 a.len() == b.len() && a.iter().all(|a| b.iter().any(|b| equal(a, b)))
             }
             (Some(Obj::Dict(a, a_kind)), Some(Obj::Dict(b, b_kind))) => {
-                dicts_equal(a, b, (a_kind == b_kind).then_some(a_kind), equal)
+                let is_same_kind = discriminant(a_kind) == discriminant(b_kind);
+                dicts_equal(a, b, is_same_kind.then_some(a_kind), equal)
             }
             (Some(Obj::Instance(a)), Some(Obj::Instance(b))) => self.instances_equal(a, b, equal),
-            _ => a == b,
+            _ => {
+                self.charge_comparing(a, b);
+                a == b
+            }
         }
+    }
+
+    /// Charges for comparing the contents of two immutable values. Strings differ by the end of the
+    /// shorter one.
+    pub(crate) fn charge_comparing(&self, a: &Val, b: &Val) {
+        match (a, b) {
+            (Val::Str(a), Val::Str(b)) => self.charge_scan(a.len().min(b.len())),
+            _ if discriminant(a) == discriminant(b) => self.charge_contents(a),
+            _ => {}
+        }
+    }
+
+    /// Charges for finding each attribute of an instance by its name, and one of its methods.
+    fn charge_lookups(&self, instance: &Instance) {
+        let class = self.program.class(instance.class);
+        let member_count = class.map_or(0, |class| class.methods.len() + class.attributes.len());
+        let name_count = instance.names.len();
+        self.charge_scan((name_count + 1) * (name_count + member_count));
     }
 
     fn instances_equal(
@@ -75,6 +98,7 @@ impl Vm<'_> {
         if a.class != b.class {
             return false;
         }
+        self.charge_lookups(b);
         // The attributes stand in for `__eq__`, which cannot run in the middle of a collection's method.
         if self.program.method_of(a.class, "__eq__").is_some() {
             let mut attributes = a.names.iter().zip(&a.values);
@@ -89,6 +113,7 @@ impl Vm<'_> {
 
     /// Returns the values by which an instance of a dataclass is compared.
     pub(crate) fn compared_fields(&self, instance: &Instance) -> Vec<Val> {
+        self.charge_lookups(instance);
         let record = self.program.record(instance.class);
         let names = record.iter().flat_map(|record| &record.compared_fields);
         let values = names.map(|name| {
@@ -119,6 +144,7 @@ impl Vm<'_> {
         if let Some(order) = compare_numbers(&a, &b) {
             return Ok(order);
         }
+        self.charge_comparing(&a, &b);
         match (&a, &b, as_object(&self.heap, &a)) {
             (Val::Str(a), Val::Str(b), _) => return Ok(a.cmp(b)),
             (Val::Node(a), Val::Node(b), _) => return Ok(a.cmp(b)),

@@ -5,7 +5,7 @@ use super::run::RunOutcome;
 use super::{Caller, Coroutine, RuntimeError, Timer, Vm, VmOutput, WaitState};
 use crate::bytecode::FunctionIndex;
 use crate::error::{ErrorCategory, VmError, vm_error};
-use crate::value::{Packet, Val, display_string, str_value};
+use crate::value::{Packet, Val, str_value};
 
 /// The maximum number of coroutines on a node.
 const MAX_COROUTINES: usize = 200;
@@ -89,6 +89,7 @@ impl Vm<'_> {
     fn clear_dead_slots(&self, frames: &mut [super::CallFrame]) {
         for frame in frames {
             let code = self.program.code(frame.code);
+            self.charge_scan(frame.vals.len());
             let live = code.live_slots[frame.pc as usize];
             for slot in 0..code.slots.len().min(64) {
                 if live >> slot & 1 == 0 {
@@ -104,7 +105,7 @@ impl Vm<'_> {
             Caller::Client(client, request) => {
                 // Clients have no heap, so a value that contains references is sent as a string.
                 let val = if contains_ref(&val) {
-                    str_value(&display_string(&self.heap, &val))
+                    str_value(&self.display(&val))
                 } else {
                     val
                 };

@@ -8,7 +8,7 @@ use super::{CallFrame, RuntimeError, RuntimeResult, Vm};
 use crate::class::{ClassId, ClassKind, Instance};
 use crate::error::{ErrorCategory, ErrorKind, ExceptionType, VmError, vm_error};
 use crate::lexer::lex;
-use crate::value::{Obj, Val, as_instance, display_string};
+use crate::value::{Obj, Val, as_instance};
 
 impl Vm<'_> {
     /// Returns the error that `raise operand` propagates.
@@ -30,7 +30,7 @@ impl Vm<'_> {
             self.offset = origin.offset;
             origin.message.clone()
         } else {
-            let description = display_string(&self.heap, &exception);
+            let description = self.display(&exception);
             let separator = if description.is_empty() { "" } else { ": " };
             let exception = format!("{}{separator}{description}", instance.class_name);
             msg!("python.uncaught_exception", exception = exception)
@@ -76,7 +76,7 @@ impl Vm<'_> {
         };
         let mut instance = Instance::new(self.program, ClassId::Exception(exception_type));
         if let Some(args) = args {
-            instance.set("args", self.new_tuple(args)?);
+            instance.set(&"args".into(), self.new_tuple(args)?);
         }
         instance.origin = Some(Rc::new(RuntimeError {
             offset: self.offset,
@@ -118,6 +118,7 @@ impl Vm<'_> {
         }
         let rest = &self.program.source[self.offset.0 as usize..];
         let line = rest.lines().next().unwrap_or_default();
+        self.charge_copies(line.len() * (1 + line.matches('#').count()))?;
         // A `#` inside a string starts no comment, and the text before it is not well-formed.
         let mut before_comments = line.match_indices('#').map(|(end, _)| &line[..end]);
         let line = before_comments

@@ -6,16 +6,22 @@
 
 use std::rc::Rc;
 
+use quorate_core::localized::MsgArg;
+
+use super::memory::{MAX_NESTED_SIZE, MAX_VALUES};
 use super::{Timer, Vm};
-use crate::value::{Obj, Val};
+use crate::value::{BYTES_PER_VALUE, Obj, Val, nested_size};
 
 impl Vm<'_> {
     /// Compacts the heap and cancels timeouts that are no longer needed. Everything reachable from
     /// `self.disk` (address 0) becomes durable.
-    pub(super) fn collect_garbage(&mut self) {
+    ///
+    /// Returns the number of values in the node's state, up to [`MAX_VALUES`]. At that limit, the
+    /// state is incomplete and must be dropped.
+    pub(super) fn collect_garbage(&mut self) -> usize {
         let call_ids = self.calls_with_timeout();
         let mut old_heap = std::mem::take(&mut self.heap);
-        let mut copier = HeapCopier::new(old_heap.len(), |address| {
+        let mut copier = HeapCopier::new(old_heap.len(), MAX_VALUES, |address| {
             std::mem::take(&mut old_heap[address as usize])
         });
         copier.forward(0);
@@ -24,7 +30,11 @@ impl Vm<'_> {
         self.volatile.for_each_root(&mut |val| copier.relocate(val));
         copier.scan_from(self.durable_len);
         self.heap = copier.new;
+        let size = copier.size + self.heap.len();
         self.cancel_timers(&call_ids);
+        let timers = self.volatile.timers.iter();
+        let timer_size: usize = timers.map(|timer| timer.fires_after.len()).sum();
+        (size + timer_size).min(MAX_VALUES)
     }
 
     /// Returns the ids of the RPCs that have a pending timeout.
@@ -43,10 +53,11 @@ impl Vm<'_> {
                 replies.has_timeout &= replies.pending != 0;
             }
         }
-        let remaining = self.calls_with_timeout();
+        let mut remaining = self.calls_with_timeout();
+        remaining.sort_unstable();
         for call_id in call_ids
             .iter()
-            .filter(|call_id| !remaining.contains(call_id))
+            .filter(|call_id| remaining.binary_search(call_id).is_err())
         {
             self.cancel_timer(Timer::Call(*call_id));
         }
@@ -54,20 +65,28 @@ impl Vm<'_> {
 }
 
 /// Copies objects to a new heap, in the order in which they are reached.
+///
+/// A tuple that contains a reference is copied once for each place that holds it, so the new heap
+/// can be far larger than the old one. Values beyond `max_size` are therefore replaced by `None`.
 pub(super) struct HeapCopier<F> {
     /// Fetches the object at an old address.
     fetch: F,
     /// The new address for each old one.
     forwarding: Vec<Option<u32>>,
     pub new: Vec<Obj>,
+    /// The total [`nested_size`] of the values reached so far.
+    pub size: usize,
+    max_size: usize,
 }
 
 impl<F: FnMut(u32) -> Obj> HeapCopier<F> {
-    pub(crate) fn new(count: usize, fetch: F) -> HeapCopier<F> {
+    pub(crate) fn new(count: usize, max_size: usize, fetch: F) -> HeapCopier<F> {
         HeapCopier {
             fetch,
             forwarding: vec![None; count],
             new: Vec::new(),
+            size: 0,
+            max_size,
         }
     }
 
@@ -78,12 +97,19 @@ impl<F: FnMut(u32) -> Obj> HeapCopier<F> {
         }
         let new_address = self.new.len() as u32;
         self.forwarding[old_address as usize] = Some(new_address);
-        self.new.push((self.fetch)(old_address));
+        let obj = (self.fetch)(old_address);
+        self.size += message_size(&obj);
+        self.new.push(obj);
         new_address
     }
 
     /// Copies the objects that `val` refers to and updates its references.
     pub(crate) fn relocate(&mut self, val: &mut Val) {
+        if self.size > self.max_size {
+            *val = Val::None;
+            return;
+        }
+        self.size += nested_size(val, MAX_NESTED_SIZE);
         map_refs(val, &mut |old| self.forward(old));
     }
 
@@ -97,6 +123,19 @@ impl<F: FnMut(u32) -> Obj> HeapCopier<F> {
             next += 1;
         }
     }
+}
+
+/// Returns the size of the text in the message of a caught error, counted like that of a string.
+fn message_size(obj: &Obj) -> usize {
+    let Obj::Instance(instance) = obj else {
+        return 0;
+    };
+    let args = instance.origin.iter().flat_map(|error| &error.message.args);
+    let sizes = args.map(|(_, arg)| match arg {
+        MsgArg::Verbatim(text) => text.len() / BYTES_PER_VALUE,
+        _ => 0,
+    });
+    sizes.sum()
 }
 
 /// Returns whether `val` contains a heap reference.

@@ -105,6 +105,7 @@ impl Vm<'_> {
     /// Replies count as an iterator that loses its first item. So do the lists that result from
     /// generator expressions and from functions such as `filter`.
     pub(super) fn advance(&mut self, iterator: &Val) -> RuntimeResult<Option<Val>> {
+        self.charge_shift(iterator, 0);
         if let Val::Ref(address) = iterator {
             match self.object_mut(*address) {
                 Obj::List(items, ListKind::Generated)

@@ -1,4 +1,7 @@
 //! Allocation and inspection of values, and the limits on work and memory.
+//!
+//! An instruction pays a fixed cost. Anything that takes time or memory in proportion to the size of
+//! its data must charge for that as well, or a short program could keep the grader busy for hours.
 
 use quorate_core::localized::LocalizedMsg;
 
@@ -6,8 +9,8 @@ use super::{RuntimeResult, Vm, VmOutput};
 use crate::builtins::number::{overflow_error, reject_opaque};
 use crate::error::{unsupported, vm_error};
 use crate::value::{
-    self, BoundedString, DictKind, ListKind, MAX_COLLECTION_LEN, Obj, Val, as_int, nested_size,
-    range_item, str_value,
+    self, BoundedString, DictKind, ListKind, MAX_COLLECTION_LEN, MAX_DISPLAY_LEN, Obj, Val, as_int,
+    nested_size, range_item, str_value,
 };
 
 /// The work budget for handling one input. Comparing two values costs one unit.
@@ -17,11 +20,17 @@ const INSTRUCTION_COST: u32 = 40;
 /// Work units per value or byte copied.
 pub(super) const COPY_COST: u32 = 10;
 
+/// The number of bytes or values that can be scanned or shifted for one work unit.
+const SCAN_LEN_PER_UNIT: usize = 16;
+
+/// The maximum number of values that one input can copy.
+pub(super) const MAX_COPIES: usize = (MAX_WORK / COPY_COST) as usize;
+
 /// The maximum number of values in a node's state.
 pub(super) const MAX_VALUES: usize = 30_000;
 
 /// The limit on the [`nested_size`] of an immutable value.
-const MAX_NESTED_SIZE: usize = 1_000;
+pub(super) const MAX_NESTED_SIZE: usize = 1_000;
 
 impl Vm<'_> {
     /// Charges one work unit and returns whether the budget still holds.
@@ -38,6 +47,11 @@ impl Vm<'_> {
     fn charge(&self, cost: u32) -> RuntimeResult<()> {
         self.work_done
             .set(self.work_done.get().saturating_add(cost));
+        self.check_budget()
+    }
+
+    /// Returns an error if the work budget is used up.
+    pub(crate) fn check_budget(&self) -> RuntimeResult<()> {
         if self.work_done.get() <= MAX_WORK {
             Ok(())
         } else {
@@ -51,7 +65,26 @@ impl Vm<'_> {
 
     /// Charges for creating `count` values or bytes.
     pub(crate) fn charge_copies(&self, count: usize) -> RuntimeResult<()> {
-        self.charge((count as u32).saturating_mul(COPY_COST))
+        self.charge(u32::try_from(count).map_or(u32::MAX, |count| count.saturating_mul(COPY_COST)))
+    }
+
+    /// Charges for scanning or shifting `len` bytes or values. If that exceeds the budget, the
+    /// coroutine fails at its next instruction.
+    pub(crate) fn charge_scan(&self, len: usize) {
+        let cost = u32::try_from(len / SCAN_LEN_PER_UNIT).unwrap_or(u32::MAX);
+        self.work_done
+            .set(self.work_done.get().saturating_add(cost));
+    }
+
+    /// Like [`Self::charge_scan`], for moving the items of a collection from `position` on.
+    pub(crate) fn charge_shift(&self, collection: &Val, position: usize) {
+        let len = value::length(&self.heap, collection).unwrap_or(0);
+        self.charge_scan((len as usize).saturating_sub(position));
+    }
+
+    /// Like [`Self::charge_scan`], for the contents of a string or of another immutable value.
+    pub(crate) fn charge_contents(&self, val: &Val) {
+        self.charge_scan((nested_size(val, MAX_VALUES) - 1) * SCAN_LEN_PER_UNIT);
     }
 
     pub(crate) fn check_size(&self, size: usize) -> RuntimeResult<()> {
@@ -200,11 +233,20 @@ impl Vm<'_> {
     pub(crate) fn format(&self, val: &Val, quoted: bool) -> RuntimeResult<BoundedString<'_>> {
         let mut formatter = BoundedString::new(&self.heap, MAX_COLLECTION_LEN);
         formatter.push(val, quoted);
+        self.charge_scan(formatter.scanned_len);
         self.charge_allocation(formatter.text.len())?;
         if formatter.unknown == Some(Val::LargeInt) {
             return Err(overflow_error());
         }
         Ok(formatter)
+    }
+
+    /// Returns `str(val)`, truncated for display.
+    pub(crate) fn display(&self, val: &Val) -> String {
+        let mut formatter = BoundedString::new(&self.heap, MAX_DISPLAY_LEN);
+        formatter.push(val, false);
+        self.charge_scan(formatter.scanned_len);
+        formatter.into_display()
     }
 
     /// Emits a client response, decision or leadership claim, and records its source position.
@@ -216,18 +258,6 @@ impl Vm<'_> {
     pub(crate) fn print(&mut self, line: String) {
         self.volatile.last_printed = Some(line.as_str().into());
         self.outputs.push(VmOutput::Print(line));
-    }
-
-    /// Returns the number of values in the node's state, counting up to [`MAX_VALUES`].
-    pub(super) fn memory_use(&mut self) -> usize {
-        let mut remaining = MAX_VALUES;
-        let mut count =
-            |val: &mut Val| remaining = remaining.saturating_sub(nested_size(val, MAX_NESTED_SIZE));
-        self.heap
-            .iter_mut()
-            .for_each(|obj| obj.for_each_mut(&mut count));
-        self.volatile.for_each_root(&mut count);
-        MAX_VALUES - remaining.saturating_sub(self.heap.len())
     }
 
     /// Stops the node with an out-of-memory error and drops its state, which would otherwise be too

@@ -177,10 +177,12 @@ impl<'a> Vm<'a> {
         self.run_until_blocked();
     }
 
-    fn set_timer(&mut self, timer: Timer, min_ms: i64, max_ms: i64) {
-        let timers = &mut self.volatile.timers;
+    fn set_timer(&mut self, timer: Timer, min_ms: i64, max_ms: i64) -> RuntimeResult<()> {
+        let timers = &self.volatile.timers;
         let shorter = timers.iter().filter(|entry| entry.max_ms < min_ms);
-        let fires_after = shorter.map(|entry| entry.timer).collect();
+        let fires_after: Vec<Timer> = shorter.map(|entry| entry.timer).collect();
+        self.charge_scan(timers.len());
+        self.charge_copies(fires_after.len())?;
         let index = timers.partition_point(|entry| entry.timer < timer);
         let armed = PendingTimer {
             timer,
@@ -188,8 +190,9 @@ impl<'a> Vm<'a> {
             max_ms,
             fires_after,
         };
-        timers.insert(index, armed);
+        self.volatile.timers.insert(index, armed);
         self.outputs.push(VmOutput::SetTimer(timer, min_ms, max_ms));
+        Ok(())
     }
 
     fn cancel_timer(&mut self, timer: Timer) {
@@ -208,8 +211,7 @@ impl<'a> Vm<'a> {
     /// Collects garbage, writes the durable state back to `durable`, and returns the volatile state
     /// and the outputs.
     pub fn finish(mut self, durable: &mut DurableState) -> (VolatileState, Vec<VmOutput>) {
-        self.collect_garbage();
-        let live_values = self.memory_use();
+        let live_values = self.collect_garbage();
         let collection_cost = live_values as u32 * memory::COPY_COST;
         self.volatile.last_input_cost = self.work_done.get().saturating_add(collection_cost);
         if live_values == memory::MAX_VALUES {

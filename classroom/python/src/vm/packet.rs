@@ -3,16 +3,17 @@
 use std::cell::Cell;
 
 use super::gc::{HeapCopier, map_refs};
+use super::memory::MAX_COPIES;
 use super::run::nested_replies_error;
 use super::{RuntimeResult, Vm};
-use crate::value::{Obj, Packet, Val, nested_size};
+use crate::value::{Obj, Packet, Val};
 
 impl Vm<'_> {
     /// Copies values and everything they reference into a packet, charging for one copy per
     /// recipient.
     pub(super) fn pack(&self, mut vals: Vec<Val>, recipients: usize) -> RuntimeResult<Packet> {
         let has_incomplete_replies = Cell::new(false);
-        let mut copier = HeapCopier::new(self.heap.len(), |address| {
+        let mut copier = HeapCopier::new(self.heap.len(), MAX_COPIES, |address| {
             match &self.heap[address as usize] {
                 Obj::Replies(replies) => {
                     has_incomplete_replies
@@ -27,12 +28,9 @@ impl Vm<'_> {
         if has_incomplete_replies.get() {
             return Err(nested_replies_error());
         }
-        let mut heap = copier.new;
-        let mut size = 0;
-        let mut count = |val: &mut Val| size += nested_size(val, usize::MAX);
-        heap.iter_mut().for_each(|obj| obj.for_each_mut(&mut count));
-        vals.iter_mut().for_each(count);
-        self.charge_copies(size * recipients)?;
+        self.charge_scan(self.heap.len());
+        self.charge_copies(copier.size * recipients.max(1))?;
+        let heap = copier.new;
         Ok(Packet { heap, vals })
     }
 

@@ -37,7 +37,7 @@ impl Vm<'_> {
         let call_id = self.durable.start_count << 16 | self.volatile.call_count;
         self.send(targets, call_id, method, args)?;
         if let Some((min_ms, max_ms)) = timeout {
-            self.set_timer(Timer::Call(call_id), min_ms, max_ms);
+            self.set_timer(Timer::Call(call_id), min_ms, max_ms)?;
         }
         let called = targets.iter().fold(0, |mask, node| mask | 1 << node);
         let replies = self.allocate(Obj::Replies(Replies {
@@ -89,6 +89,7 @@ impl Vm<'_> {
 
     /// Returns the heap address of the call's replies, if a reply from this node is still awaited.
     fn find_pending(&mut self, sender: u8, call_id: u32) -> Option<u32> {
+        self.charge_scan(self.heap.len());
         let is_pending = |obj: &Obj| matches!(obj, Obj::Replies(replies) if replies.call_id == call_id && replies.pending >> sender & 1 == 1);
         let address = self.heap.iter().position(is_pending)?;
         Some(address as u32)

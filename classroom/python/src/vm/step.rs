@@ -268,7 +268,7 @@ impl<'a> Vm<'a> {
         if self.callback_depth > 0 {
             return Err(vm_error!(Unsupported, "python.cannot_wait"));
         }
-        self.set_timer(Timer::Sleep(id), min_ms, max_ms);
+        self.set_timer(Timer::Sleep(id), min_ms, max_ms)?;
         frame.push(Val::None);
         Ok(Flow::Blocked(WaitState::Sleep(id)))
     }

@@ -7,5 +7,6 @@ mod errors;
 mod fuzz;
 mod introspect;
 mod language;
+mod limits;
 
 use cluster::Cluster;

@@ -1,0 +1,91 @@
+//! Tests that work and memory are charged by the size of the data.
+
+use quorate_core::key;
+
+use super::Cluster;
+use super::errors::first_error;
+
+fn program(body: &str) -> String {
+    let body = body.replace('\n', "\n  ");
+    format!(
+        "from collections import Counter, deque
+class Box: pass
+class Node:
+ def take(self, data): pass
+ def start(self):
+  {body}"
+    )
+}
+
+/// Returns the work units that `body` costs.
+fn cost(body: &str) -> u32 {
+    let cluster = Cluster::start(&program(body), 1);
+    assert_eq!(cluster.disks[0].error, None, "{body}");
+    cluster.memories[0].last_input_cost
+}
+
+#[test]
+fn operation_costs_more_on_larger_data() {
+    let strings = "a = 'x' * N\nb = 'x' * N";
+    let list = "a = [0] * N";
+    let counter = "a = Counter(range(N))";
+    let boxes = "a = Box()\na.text = ['x' * N * 5]\nb = Box()";
+    for (setup, statement) in [
+        (strings, "c = a == b"),
+        (strings, "c = a < b"),
+        (strings, "c = 'y' in a"),
+        (strings, "c = a[0]"),
+        (strings, "len(a)"),
+        (strings, "a.find('y')"),
+        (strings, "a.split('y')"),
+        (strings, "print(1, 2, sep=a)"),
+        ("a = (0,) * N\nb = (1,) * N", "c = a is b"),
+        ("a = (0,) * N\nb = lambda a=a: a", "c = b == b"),
+        ("a = (str,) * N", "isinstance(1, a)"),
+        (list, "a.insert(0, 1)"),
+        (list, "a.pop(0)"),
+        (list, "a.reverse()"),
+        (list, "del a[0]"),
+        (list, "ask([]).take(a)"),
+        ("a = deque([0] * N)", "a.popleft()"),
+        ("a = deque([0] * N)", "a.appendleft(1)"),
+        ("a = set(range(N))", "a.pop()"),
+        (counter, "a.pop(0)"),
+        (counter, "a.total()"),
+        ("a = dict(Counter(range(N)))", "c = a | {}"),
+        (boxes, "c = {a, b}"),
+    ] {
+        let [small, large] = ["2", "400"].map(|size| {
+            let setup = setup.replace('N', size);
+            cost(&format!("{setup}\n{statement}")) - cost(&setup)
+        });
+        assert!(large >= small + 20, "{statement}: {small} and {large}");
+    }
+}
+
+/// Copying these values would unshare their tuples, which takes gigabytes.
+#[test]
+fn shared_tuples_count_once_for_each_place_that_holds_them() {
+    let tuples = "a = [([],) * 990] * 10000\nb = [a.copy() for _ in range(15)]";
+    for (statement, limit) in [
+        ("self.b = b", key!("python.memory_limit")),
+        ("self.disk[1] = b", key!("python.memory_limit")),
+        ("ask(others).take(b)", key!("python.step_limit")),
+        ("import copy\ncopy.deepcopy(b)", key!("python.step_limit")),
+    ] {
+        let error = first_error(&program(&format!("{tuples}\n{statement}")));
+        let key = error.map(|(_, message, _)| message.key);
+        assert_eq!(key, Some(limit), "{statement}");
+    }
+}
+
+#[test]
+fn error_messages_and_timers_count_as_memory() {
+    for body in [
+        "text = 'x' * 9999\nself.a = []\nfor _ in range(99):\n try: int(text)\n except ValueError as error: self.a.append(error)",
+        "self.a = [ask(others, within=9000 + i).take(i) for i in range(300)]",
+    ] {
+        let key = first_error(&program(body)).map(|(_, message, _)| message.key);
+        assert_eq!(key, Some(key!("python.memory_limit")), "{body}");
+    }
+}
