@@ -1,7 +1,7 @@
 //! Read-only views of a node's VM state for display: its running coroutines.
 
 use crate::bytecode::{Instruction, Program};
-use crate::value::{Obj, Val, display_string};
+use crate::value::{Obj, Val, as_object, display_string};
 use crate::vm::{CallFrame, Coroutine, DurableState, VolatileState, WaitState};
 
 /// A method invocation that has not finished.
@@ -59,6 +59,10 @@ fn coroutine_view<'a>(
                 continue;
             };
             let is_shadowed = locals.iter().any(|(existing, _)| *existing == name);
+            let val = match as_object(heap, val) {
+                Some(Obj::Cell(contents)) => contents,
+                _ => val,
+            };
             if *val != Val::Unbound && name != "self" && !is_shadowed {
                 locals.push((name, display_string(heap, val)));
             }

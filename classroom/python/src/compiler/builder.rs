@@ -97,6 +97,12 @@ impl CodeBuilder {
         self.code.slots.len() as u16 - 1
     }
 
+    /// Emits code that moves the variable in `slot` into a new cell.
+    pub(crate) fn make_cell(&mut self, offset: SourceOffset, slot: u16) {
+        self.cells.push(slot);
+        self.emit(offset, Instruction::MakeCell(slot));
+    }
+
     pub(crate) fn find_local(&self, name: &str) -> Option<u16> {
         let (_, slot) = self.locals.iter().rev().find(|(local, _)| local == name)?;
         Some(*slot)

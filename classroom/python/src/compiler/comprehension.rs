@@ -1,6 +1,7 @@
 //! Compiles comprehensions, generator expressions, `any`, `all` and `next` to inline loops.
 
 use super::Compiler;
+use super::names::{comprehension_parts, for_each_leaf, lambda_names};
 use crate::ast::{
     CompileResult, Comprehension, ComprehensionKind, Expr, ExprKind, ForClause, SourceOffset,
 };
@@ -29,7 +30,7 @@ impl Compiler {
         }
         // Each loop keeps two values on the stack, above the collection being built.
         let depth = 2 * comprehension.clauses.len() as u16;
-        self.compile_clauses(&comprehension.clauses, &mut |compiler| {
+        self.compile_loops(comprehension, &mut |compiler| {
             compiler.compile_expr(&comprehension.element)?;
             let append_op = match &comprehension.value {
                 Some(value) => {
@@ -65,7 +66,7 @@ impl Compiler {
             }
         };
         let mut exit_jumps = Vec::new();
-        self.compile_clauses(&comprehension.clauses, &mut |compiler| {
+        self.compile_loops(comprehension, &mut |compiler| {
             compiler.compile_expr(&comprehension.element)?;
             let body = &mut compiler.builder;
             if is_any {
@@ -105,7 +106,7 @@ impl Compiler {
         {
             default_slot = self.compile_to_slot(default)?;
             let loop_values = 2 * generator.clauses.len() as u16;
-            self.compile_clauses(&generator.clauses, &mut |compiler| {
+            self.compile_loops(generator, &mut |compiler| {
                 compiler.compile_expr(&generator.element)?;
                 compiler
                     .builder
@@ -143,16 +144,41 @@ impl Compiler {
     }
 
     /// Compiles one nested loop per clause, and calls `emit_body` to emit the innermost body.
+    fn compile_loops(
+        &mut self,
+        comprehension: &Comprehension,
+        emit_body: &mut dyn FnMut(&mut Compiler) -> CompileResult<()>,
+    ) -> CompileResult<()> {
+        let offset = comprehension.element.offset;
+        let shared = lambda_names(comprehension_parts(comprehension));
+        let mut cells = Vec::new();
+        for clause in &comprehension.clauses {
+            for_each_leaf(&clause.target, &mut |leaf| {
+                if let Some(name) = leaf.as_identifier().filter(|name| shared.contains(name)) {
+                    let symbol = self.intern(name);
+                    let slot = self.builder.add_slot(Some(symbol));
+                    self.emit_constant(offset, &Val::Unbound);
+                    self.builder.emit(offset, Instruction::Store(slot));
+                    self.builder.make_cell(offset, slot);
+                    cells.push((name, slot));
+                }
+            });
+        }
+        self.compile_clauses(&comprehension.clauses, &cells, emit_body)
+    }
+
+    /// `cells` are the names and slots of the loop variables that lambdas share.
     fn compile_clauses(
         &mut self,
         clauses: &[ForClause],
+        cells: &[(&str, u16)],
         emit_body: &mut dyn FnMut(&mut Compiler) -> CompileResult<()>,
     ) -> CompileResult<()> {
         let Some((clause, rest)) = clauses.split_first() else {
             return emit_body(self);
         };
         let outer_local_count = self.builder.locals.len();
-        let next = self.compile_loop_header(&clause.target, &clause.iterable, true)?;
+        let next = self.compile_loop_header(&clause.target, &clause.iterable, Some(cells))?;
         for condition in &clause.conditions {
             self.compile_expr(condition)?;
             self.builder.emit(condition.offset, Instruction::Not);
@@ -163,7 +189,7 @@ impl Compiler {
                 .emit(condition.offset, Instruction::Jump(next as u32));
             self.builder.patch_jump(pass_jump);
         }
-        self.compile_clauses(rest, emit_body)?;
+        self.compile_clauses(rest, cells, emit_body)?;
         self.builder.locals.truncate(outer_local_count);
         self.end_loop(clause.iterable.offset, next);
         Ok(())

@@ -1,14 +1,14 @@
 //! Compiles functions, methods, nested functions and lambdas.
 //!
-//! A variable that a nested function uses lives in a *cell* on the heap, which both functions
-//! share. A lambda copies the other variables that it uses when it is created. Both also capture
-//! the default values of their parameters.
+//! A variable that a nested function or a lambda uses lives in a *cell* on the heap, which both
+//! functions share. A parameter that is never assigned needs none, so a lambda copies it. Both kinds
+//! of closure also capture the default values of their parameters.
 
 use quorate_core::msg;
 
 use super::Compiler;
 use super::builder::{CodeBuilder, CodeKind};
-use super::names::{assigned_names, statements_in_scope, used_names};
+use super::names::{assigned_names, expressions, lambda_names, statements_in_scope, used_names};
 use crate::ast::{
     CompileResult, Expr, ExprKind, FunctionDef, Param, SourceOffset, Stmt, StmtKind, compile_error,
     default_values,
@@ -152,20 +152,22 @@ impl Compiler {
         self.compile_block(&def.body)
     }
 
-    /// Moves the local variables that nested functions use into cells.
+    /// Moves the local variables that nested functions and lambdas share into cells.
     fn make_cells(&mut self, def: &FunctionDef) {
         let own_names = local_names(def);
+        let assigned = assigned_names(&def.body);
         for stmt in statements_in_scope(&def.body) {
-            let StmtKind::FunctionDef(nested) = &stmt.kind else {
-                continue;
-            };
-            for name in used_names(&nested.body) {
+            let mut shared = lambda_names(expressions(stmt));
+            shared.retain(|name| assigned.contains(name));
+            if let StmtKind::FunctionDef(nested) = &stmt.kind {
+                shared.extend(used_names(&nested.body));
+            }
+            for name in shared {
                 if let Some(slot) = self.builder.find_local(name)
                     && own_names.contains(&name)
                     && !self.builder.cells.contains(&slot)
                 {
-                    self.builder.cells.push(slot);
-                    self.builder.emit(def.offset, Instruction::MakeCell(slot));
+                    self.builder.make_cell(def.offset, slot);
                 }
             }
         }

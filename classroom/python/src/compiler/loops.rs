@@ -28,7 +28,7 @@ impl Compiler {
         offset: SourceOffset,
         for_loop: &ForLoop,
     ) -> CompileResult<()> {
-        let end = self.compile_loop_header(&for_loop.target, &for_loop.iterable, false)?;
+        let end = self.compile_loop_header(&for_loop.target, &for_loop.iterable, None)?;
         let head = end as u32;
         let break_jumps = self.compile_loop_body(offset, head, 2, &for_loop.body)?;
         self.finish_loop(end, break_jumps, &for_loop.else_block)
@@ -37,12 +37,13 @@ impl Compiler {
     /// Emits code that starts a loop and assigns its next item to `target`. Returns the index of the
     /// unpatched instruction with which each iteration begins.
     ///
-    /// If `shadows` is set, the target's variables get fresh slots, as they do in a comprehension.
+    /// In a comprehension, the target's variables shadow any others. Each gets its slot from
+    /// `comprehension_cells`, or else a fresh one.
     pub(super) fn compile_loop_header(
         &mut self,
         target: &Expr,
         iterable: &Expr,
-        shadows: bool,
+        comprehension_cells: Option<&[(&str, u16)]>,
     ) -> CompileResult<usize> {
         let offset = iterable.offset;
         let enumerated = self.match_enumerate(target, iterable);
@@ -57,7 +58,12 @@ impl Compiler {
             .emit(offset, Instruction::StartLoop { consume });
         let next = self.builder.emit_jump(offset, Instruction::NextItem(0));
         for_each_leaf(target, &mut |leaf| {
-            if let Some(name) = leaf.as_identifier().filter(|_| shadows) {
+            let Some((name, cells)) = leaf.as_identifier().zip(comprehension_cells) else {
+                return;
+            };
+            if let Some((_, slot)) = cells.iter().find(|(shared, _)| *shared == name) {
+                self.builder.locals.push((name.to_owned(), *slot));
+            } else {
                 self.add_local(name);
             }
         });

@@ -1,6 +1,6 @@
 //! AST traversals that find the names that code uses and assigns.
 
-use crate::ast::{Expr, ExprKind, Stmt, StmtKind, default_values};
+use crate::ast::{Comprehension, Expr, ExprKind, Stmt, StmtKind, default_values};
 
 /// Returns the direct subexpressions of `expr`.
 fn children(expr: &Expr) -> Vec<&Expr> {
@@ -48,15 +48,18 @@ fn children(expr: &Expr) -> Vec<&Expr> {
                 .chain([&call.function])
                 .collect()
         }
-        ExprKind::Comprehension(comprehension) => {
-            let clauses = comprehension.clauses.iter();
-            clauses
-                .flat_map(|clause| clause.conditions.iter().chain([&clause.iterable]))
-                .chain([&comprehension.element])
-                .chain(&comprehension.value)
-                .collect()
-        }
+        ExprKind::Comprehension(comprehension) => comprehension_parts(comprehension),
     }
+}
+
+/// Returns the expressions of a comprehension, other than its targets.
+pub(super) fn comprehension_parts(comprehension: &Comprehension) -> Vec<&Expr> {
+    let clauses = comprehension.clauses.iter();
+    clauses
+        .flat_map(|clause| clause.conditions.iter().chain([&clause.iterable]))
+        .chain([&comprehension.element])
+        .chain(&comprehension.value)
+        .collect()
 }
 
 /// Returns the assignment targets of `stmt`, excluding those of nested statements.
@@ -75,7 +78,7 @@ fn targets(stmt: &Stmt) -> Vec<&Expr> {
 }
 
 /// Returns the expressions of `stmt`, including its targets but excluding nested statements.
-fn expressions(stmt: &Stmt) -> Vec<&Expr> {
+pub(super) fn expressions(stmt: &Stmt) -> Vec<&Expr> {
     let mut expressions = targets(stmt);
     match &stmt.kind {
         StmtKind::Expr(expr)
@@ -184,6 +187,23 @@ pub(super) fn used_names(block: &[Stmt]) -> Vec<&str> {
     used.sort_unstable();
     used.dedup();
     used
+}
+
+/// Returns the identifiers that the lambdas in `expressions` use, other than their own parameters.
+pub(super) fn lambda_names(mut expressions: Vec<&Expr>) -> Vec<&str> {
+    let mut names = Vec::new();
+    while let Some(expr) = expressions.pop() {
+        let ExprKind::Lambda(params, body) = &expr.kind else {
+            expressions.extend(children(expr));
+            continue;
+        };
+        let mut used = Vec::new();
+        collect_names(body, &mut used);
+        used.retain(|name| params.iter().all(|(param, _)| param != name));
+        names.append(&mut used);
+        expressions.extend(default_values(params));
+    }
+    names
 }
 
 /// Returns the variables that `block` assigns in its own scope, possibly with repetitions.
