@@ -94,6 +94,7 @@ fn is_same_object(vm: &Vm<'_>, a: &Val, b: &Val) -> RuntimeResult<bool> {
         | Val::LargeInt
         | Val::Float(_)
         | Val::Str(_)
+        | Val::Description(_)
         | Val::Tuple(_)
         | Val::Range(..)
         | Val::BoundMethod(_) => Err(vm_error!(Unsupported, "python.identity")),

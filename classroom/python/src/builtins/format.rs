@@ -4,7 +4,7 @@ use super::CallArgs;
 use super::number::truncate;
 use crate::error::vm_error;
 use crate::value::{Val, as_float, as_int, as_tuple, str_value};
-use crate::vm::{RuntimeResult, Vm};
+use crate::vm::{RuntimeResult, Text, Vm};
 
 /// The maximum field width.
 const MAX_WIDTH: usize = 200;
@@ -17,49 +17,51 @@ pub(crate) fn format_value(vm: &mut Vm<'_>, val: &Val, spec: &Val) -> RuntimeRes
     let Val::Str(spec) = spec else {
         unreachable!("a format specifier is a string constant");
     };
-    if spec.is_empty() {
-        return vm.new_str(&vm.stringify(val, false)?);
+    if spec.is_empty() || matches!(val, Val::RandomRange(..) | Val::Description(_)) {
+        return vm.concatenate(std::slice::from_ref(val));
     }
     let format = parse_spec(val, spec)
         .ok_or_else(|| vm_error!(Unsupported, "python.format", format = &**spec))?;
-    let text = match (format.precision.zip(as_float(val)), as_int(val)) {
-        (Some((precision, number)), _) => format!("{number:.precision$}"),
-        (None, Some(number)) => number.to_string(),
-        (None, None) => vm.stringify(val, false)?,
+    let mut text = match (format.precision.zip(as_float(val)), as_int(val)) {
+        (Some((precision, number)), _) => format!("{number:.precision$}").into(),
+        (None, Some(number)) => number.to_string().into(),
+        (None, None) => vm.text_of(val, false)?,
     };
-    vm.new_str(&format.pad(&text))
+    text.string = format.pad(&text.string);
+    vm.new_text(&text)
 }
 
 /// Implements `template % operand` for `%s`, `%r`, `%d` and `%%`.
-pub(super) fn percent_format(vm: &Vm<'_>, template: &str, operand: &Val) -> RuntimeResult<Val> {
+pub(super) fn percent_format(vm: &mut Vm<'_>, template: &str, operand: &Val) -> RuntimeResult<Val> {
     vm.charge_copies(template.len())?;
     let values = as_tuple(&vm.heap, operand).unwrap_or(std::slice::from_ref(operand));
+    let values = values.to_vec();
     let mut values = values.iter();
-    let mut output = String::new();
+    let mut output = Text::default();
     let mut chars = template.chars();
     while let Some(ch) = chars.next() {
         if ch != '%' {
-            output.push(ch);
+            output.string.push(ch);
             continue;
         }
         let conversion = chars.next();
         if conversion == Some('%') {
-            output.push('%');
+            output.string.push('%');
             continue;
         }
-        output += &match (conversion, values.next()) {
-            (Some('s' | 'r'), Some(val)) => vm.stringify(val, conversion == Some('r'))?,
-            (Some('d'), Some(Val::Float(number))) => {
-                vm.stringify(&truncate(number.get())?, false)?
+        output.push(&match (conversion, values.next()) {
+            (Some('s' | 'r'), Some(val)) | (Some('d'), Some(val @ Val::RandomRange(..))) => {
+                vm.text_of(val, conversion == Some('r'))?
             }
-            (Some('d'), Some(val)) => vm.expect_int(val)?.to_string(),
+            (Some('d'), Some(Val::Float(number))) => vm.text_of(&truncate(number.get())?, false)?,
+            (Some('d'), Some(val)) => vm.expect_int(val)?.to_string().into(),
             _ => return Err(vm_error!(Unsupported, "python.use_f_string")),
-        };
+        });
     }
     if values.next().is_some() {
         return Err(vm_error!(Unsupported, "python.use_f_string"));
     }
-    vm.new_str(&output)
+    vm.new_text(&output)
 }
 
 /// Implements `str.format` for the fields `{}` and `{0}`, each with an optional specifier.
@@ -72,7 +74,7 @@ pub(super) fn format_method(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<V
     if mixes_numbering || fields().count() != template.matches('}').count() {
         return Err(unsupported());
     }
-    let mut output = String::new();
+    let mut output = Text::default();
     let mut rest = template.as_str();
     let mut automatic_indices = 0..;
     while let Some((literal, field_and_rest)) = rest.split_once('{') {
@@ -87,11 +89,12 @@ pub(super) fn format_method(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<V
             .and_then(|index| args.positional[1..].get(index))
             .ok_or_else(unsupported)?;
         let formatted = format_value(vm, val, &str_value(spec))?;
-        output += literal;
-        output += &vm.stringify(&formatted, false)?;
+        output.string += literal;
+        output.push(&vm.text_of(&formatted, false)?);
         rest = after_field;
     }
-    vm.new_str(&(output + rest))
+    output.string += rest;
+    vm.new_text(&output)
 }
 
 struct FormatSpec {

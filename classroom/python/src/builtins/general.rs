@@ -1,11 +1,12 @@
 //! General-purpose built-in functions: `print`, conversions and iteration helpers. Functions that
 //! are lazy in Python, such as `map` and `zip`, return lists.
 
+use super::number::reject_opaque;
 use super::strings::expect_str;
 use super::{CallArgs, operators};
 use crate::ast::BinaryOp;
 use crate::error::{unsupported, vm_error};
-use crate::value::{ListKind, Obj, Val, as_object, is_truthy, length, str_value};
+use crate::value::{ListKind, Obj, Val, as_object, is_truthy, length};
 use crate::vm::{RuntimeResult, Vm};
 
 pub(crate) fn print(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
@@ -16,7 +17,7 @@ pub(crate) fn print(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     vm.charge_copies(separator.len() * args.positional.len())?;
     let mut parts = Vec::new();
     for part in &args.positional {
-        parts.push(vm.format(part, false)?.text);
+        parts.push(vm.text_of(part, false)?.string);
     }
     vm.print(parts.join(separator));
     Ok(Val::None)
@@ -24,6 +25,7 @@ pub(crate) fn print(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 
 pub(crate) fn len(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let value = args.first();
+    reject_opaque(value)?;
     match length(&vm.heap, value) {
         Some(length) => Ok(Val::Int(length)),
         None if matches!(value, Val::Class(_)) => Err(unsupported("len(Class)")),
@@ -79,14 +81,12 @@ pub(crate) fn bool(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 }
 
 pub(crate) fn str(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    match args.positional.first() {
-        Some(value) => vm.new_str(&vm.stringify(value, false)?),
-        None => Ok(str_value("")),
-    }
+    vm.concatenate(&args.positional)
 }
 
 pub(crate) fn repr(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    vm.new_str(&vm.stringify(args.first(), true)?)
+    let text = vm.text_of(args.first(), true)?;
+    vm.new_text(&text)
 }
 
 /// Returns the items of the first argument, or an empty list if there are no arguments.

@@ -17,7 +17,7 @@ pub(crate) mod random;
 pub(crate) mod reflection;
 pub(crate) mod sets;
 mod sorting;
-mod strings;
+pub(crate) mod strings;
 
 use quorate_core::msg;
 
@@ -172,7 +172,10 @@ impl BuiltinId {
 
     /// Returns whether a call has to wait until any replies among its arguments are complete.
     pub(crate) fn reads_its_arguments(self) -> bool {
-        !matches!(self.name(), "iter" | "isinstance" | "type")
+        !matches!(
+            self.name(),
+            "iter" | "isinstance" | "print" | "repr" | "str" | "type"
+        )
     }
 
     /// Returns whether CPython would read the arguments only as far as the result is used.
@@ -256,7 +259,7 @@ pub(crate) fn has_method(vm: &Vm<'_>, receiver: &Val, name: &str) -> bool {
 
 fn find_method(vm: &Vm<'_>, receiver: &Val, name: &str) -> Option<&'static Builtin> {
     let tables: &[&[Builtin]] = match (receiver, as_object(&vm.heap, receiver)) {
-        (Val::Str(_), _) => &[strings::METHODS],
+        (Val::Str(_) | Val::Description(_), _) => &[strings::METHODS],
         (Val::Tuple(items), _) if items.iter().all(|item| matches!(item, Val::Node(_))) => {
             &[lists::SEQUENCE_METHODS, lists::LIST_LIKE_METHODS]
         }

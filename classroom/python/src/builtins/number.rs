@@ -14,11 +14,13 @@ pub(crate) fn overflow_error() -> VmError {
     vm_error!(Unsupported, "python.overflow")
 }
 
-/// Returns an error for a number whose value a program cannot observe: a random or a large one.
+/// Returns an error for a value that a program cannot observe: a random or large number, or a
+/// description.
 pub(crate) fn reject_opaque(val: &Val) -> RuntimeResult<()> {
     match val {
         Val::RandomRange(..) => Err(vm_error!(Unsupported, "python.use_random")),
         Val::LargeInt => Err(overflow_error()),
+        Val::Description(_) => Err(vm_error!(Unsupported, "python.description")),
         _ => Ok(()),
     }
 }

@@ -1,7 +1,7 @@
 //! Unary and binary operators, with Python's semantics. Integers are 64 bits wide. An overflow is
 //! an error, unless its result is a [`Val::LargeInt`].
 
-use super::number::{float_power, float_value, overflow_error};
+use super::number::{float_power, float_value, overflow_error, reject_opaque};
 use super::{CallArgs, dicts, format, lists, random, sets};
 use crate::ast::BinaryOp;
 use crate::class::ClassKind;
@@ -53,9 +53,21 @@ pub(crate) fn binary_op(
             _ => float_op(operator, x, y),
         };
     }
+    match (a, operator, b) {
+        (Val::Str(template), BinaryOp::Remainder, _) => {
+            return format::percent_format(vm, template, b);
+        }
+        (Val::Description(_), BinaryOp::Add, Val::Str(_) | Val::Description(_))
+        | (Val::Str(_), BinaryOp::Add, Val::Description(_)) => {
+            return vm.concatenate(&[a.clone(), b.clone()]);
+        }
+        _ => {}
+    }
     if let Some(result) = random::range_op(operator, a, b) {
         return result;
     }
+    reject_opaque(a)?;
+    reject_opaque(b)?;
     if operator == BinaryOp::Multiply
         && let Some((sequence, times)) = as_int(b).map(|n| (a, n)).or(as_int(a).map(|n| (b, n)))
     {
@@ -68,9 +80,6 @@ pub(crate) fn binary_op(
             "python.string_concatenation",
             type_name = vm.type_name(other)
         )),
-        (Val::Str(template), _) if operator == BinaryOp::Remainder => {
-            format::percent_format(vm, template, b)
-        }
         (Val::Tuple(x), Val::Tuple(y)) if operator == BinaryOp::Add => {
             vm.new_tuple(x.iter().chain(&**y).cloned().collect())
         }

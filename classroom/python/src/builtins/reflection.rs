@@ -13,7 +13,7 @@ pub(crate) fn builtin_type_name(vm: &Vm<'_>, val: &Val) -> Option<&'static str> 
         (Val::Bool(_), _) => "bool",
         (Val::Int(_) | Val::LargeInt, _) => "int",
         (Val::Float(_), _) => "float",
-        (Val::Str(_), _) => "str",
+        (Val::Str(_) | Val::Description(_), _) => "str",
         (Val::Tuple(_), _) => "tuple",
         (Val::Range(..), _) => "range",
         (Val::Class(_), _) => "type",

@@ -1,6 +1,7 @@
 //! String methods.
 
 use super::format::format_method;
+use super::number::reject_opaque;
 use super::{Builtin, CallArgs, UNLIMITED, builtin};
 use crate::error::{unsupported, vm_error};
 use crate::value::{MAX_COLLECTION_LEN, Val, str_value};
@@ -23,7 +24,8 @@ pub(crate) const METHODS: &[Builtin] = &[
 ];
 
 /// Returns the contents of a string argument, or a type error.
-pub(super) fn expect_str<'a>(vm: &Vm<'_>, val: &'a Val) -> RuntimeResult<&'a str> {
+pub(crate) fn expect_str<'a>(vm: &Vm<'_>, val: &'a Val) -> RuntimeResult<&'a str> {
+    reject_opaque(val)?;
     match val {
         Val::Str(text) => Ok(text),
         _ => Err(vm_error!(

@@ -21,7 +21,7 @@ use crate::value::Val;
 const ENTRY_POINTS: [&str; 4] = ["write", "read", "swap", "start"];
 
 /// The special methods that a class may define, apart from comparisons. The interpreter does not call
-/// the last three.
+/// `__hash__`, nor the last two in the node class.
 const SPECIAL_METHODS: [&str; 5] = [
     "__init__",
     "__post_init__",

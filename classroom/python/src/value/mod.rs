@@ -52,6 +52,9 @@ pub enum Val {
     LargeInt,
     Float(OrderedFloat),
     Str(Rc<str>),
+    /// A string that only describes a value, such as a random number or incomplete replies. It can be
+    /// joined to other strings and shown, but the program cannot read it.
+    Description(Rc<str>),
     Tuple(Rc<[Val]>),
     /// The address of an [`Obj`] in the heap.
     Ref(u32),
@@ -328,7 +331,7 @@ pub(crate) fn type_name(heap: &[Obj], val: &Val) -> LocalizedMsg {
         Val::Bool(_) => msg!("python.kind.bool"),
         Val::Int(_) | Val::LargeInt => msg!("python.kind.number"),
         Val::Float(_) => msg!("python.kind.float"),
-        Val::Str(_) => msg!("python.kind.string"),
+        Val::Str(_) | Val::Description(_) => msg!("python.kind.string"),
         Val::Tuple(_) => msg!("python.kind.tuple"),
         Val::Node(_) => msg!("python.kind.node"),
         Val::Range(..) => msg!("python.kind.range"),
@@ -361,7 +364,7 @@ pub(crate) fn type_name(heap: &[Obj], val: &Val) -> LocalizedMsg {
 pub(crate) fn nested_size(val: &Val, limit: usize) -> usize {
     fn charge(val: &Val, depth: u8, remaining: &mut usize) {
         let parts = match val {
-            Val::Str(string) => {
+            Val::Str(string) | Val::Description(string) => {
                 *remaining = remaining.saturating_sub(string.len() / BYTES_PER_VALUE);
                 &[]
             }

@@ -3,7 +3,8 @@
 use std::cmp::Ordering;
 use std::fmt::Write as _;
 
-use super::{DictKind, ListKind, Obj, Val, compare_numbers, is_incomplete_replies};
+use super::{DictKind, ListKind, Obj, Val, as_instance, compare_numbers, is_incomplete_replies};
+use crate::bytecode::{FunctionIndex, Program};
 use crate::class::{ClassId, ClassKind, Instance};
 use crate::error::ExceptionType;
 
@@ -40,6 +41,18 @@ pub(crate) struct BoundedString<'a> {
     pub scanned_len: usize,
     /// A random number, a large integer or incomplete replies that the text only describes.
     pub unknown: Option<Val>,
+    /// The program whose `__str__` and `__repr__` methods apply, if any.
+    pub program: Option<&'a Program>,
+    /// The calls of those methods whose results are missing from the text, in order.
+    pub calls: Vec<TextCall>,
+}
+
+/// A call of `__str__` or `__repr__`.
+pub(crate) struct TextCall {
+    /// The byte offset in the text at which the result belongs.
+    pub position: usize,
+    pub method: FunctionIndex,
+    pub receiver: Val,
 }
 
 impl<'a> BoundedString<'a> {
@@ -51,6 +64,8 @@ impl<'a> BoundedString<'a> {
             text: String::new(),
             scanned_len: 0,
             unknown: None,
+            program: None,
+            calls: Vec::new(),
         }
     }
 
@@ -72,8 +87,17 @@ impl<'a> BoundedString<'a> {
         if self.depth == MAX_DEPTH {
             return self.text.push('…');
         }
-        if matches!(val, Val::RandomRange(..) | Val::LargeInt)
-            || is_incomplete_replies(self.heap, val)
+        if let Some(method) = self.text_method(val, quoted) {
+            return self.calls.push(TextCall {
+                position: self.text.len(),
+                method,
+                receiver: val.clone(),
+            });
+        }
+        if matches!(
+            val,
+            Val::RandomRange(..) | Val::LargeInt | Val::Description(_)
+        ) || is_incomplete_replies(self.heap, val)
         {
             self.unknown = Some(val.clone());
         }
@@ -81,7 +105,7 @@ impl<'a> BoundedString<'a> {
         self.depth += 1;
         match val {
             Val::Str(text) if quoted => self.push_quoted(text),
-            Val::Str(text) => self.text.push_str(text),
+            Val::Str(text) | Val::Description(text) => self.text.push_str(text),
             Val::Tuple(parts) => {
                 let end = if parts.len() == 1 { ",)" } else { ")" };
                 self.push_sequence("(", parts, end);
@@ -97,6 +121,22 @@ impl<'a> BoundedString<'a> {
         }
         self.scanned_len += self.text.len() - end;
         self.text.truncate(end);
+    }
+
+    /// Returns the method with which the class of `val` formats it.
+    fn text_method(&self, val: &Val, quoted: bool) -> Option<FunctionIndex> {
+        let program = self.program?;
+        let (class, kind) = match val {
+            Val::EnumMember(member) => (member.class, ClassKind::Enum),
+            _ => as_instance(self.heap, val).map(|instance| (instance.class, instance.kind))?,
+        };
+        let method = |name| program.method_of(class, name);
+        match kind {
+            _ if quoted => method("__repr__"),
+            // These inherit a `__str__`, which does not call `__repr__`.
+            ClassKind::Enum | ClassKind::Exception => method("__str__"),
+            _ => method("__str__").or_else(|| method("__repr__")),
+        }
     }
 
     fn push_scalar(&mut self, val: &Val) {
@@ -125,9 +165,12 @@ impl<'a> BoundedString<'a> {
             }
             Val::RpcTargets(..) => self.text.write_str("ask(…)"),
             Val::Busy => self.text.write_str("busy"),
-            Val::None | Val::Unbound | Val::Str(_) | Val::Tuple(_) | Val::Ref(_) => {
-                self.text.write_str("None")
-            }
+            Val::None
+            | Val::Unbound
+            | Val::Str(_)
+            | Val::Description(_)
+            | Val::Tuple(_)
+            | Val::Ref(_) => self.text.write_str("None"),
         };
         result.expect("writing to a string cannot fail");
     }

@@ -107,9 +107,9 @@ impl Vm<'_> {
 
     /// Returns the error for a failed `assert`: its message if it has one, and otherwise the source
     /// text of its condition.
-    pub(super) fn assertion_error(&self, message: Option<&Val>) -> RuntimeResult<VmError> {
+    pub(super) fn assertion_error(&mut self, message: Option<&Val>) -> RuntimeResult<VmError> {
         if let Some(message) = message {
-            let message = self.stringify(message, false)?;
+            let message = self.text_of(message, false)?.string;
             return Ok(vm_error!(
                 AssertionError,
                 "python.assertion_message",

@@ -6,11 +6,11 @@
 use quorate_core::localized::LocalizedMsg;
 
 use super::{RuntimeResult, Vm, VmOutput};
-use crate::builtins::number::{overflow_error, reject_opaque};
+use crate::builtins::number::reject_opaque;
 use crate::error::{unsupported, vm_error};
 use crate::value::{
-    self, BoundedString, DictKind, ListKind, MAX_COLLECTION_LEN, MAX_DISPLAY_LEN, Obj, Val, as_int,
-    nested_size, range_item, str_value,
+    self, DictKind, ListKind, MAX_COLLECTION_LEN, Obj, Val, as_int, nested_size, range_item,
+    str_value,
 };
 
 /// The work budget for handling one input. Comparing two values costs one unit.
@@ -218,35 +218,6 @@ impl Vm<'_> {
                 type_name = self.type_name(val)
             )
         })
-    }
-
-    /// Returns `repr(val)` if `quoted` is set, and `str(val)` otherwise.
-    pub(crate) fn stringify(&self, val: &Val, quoted: bool) -> RuntimeResult<String> {
-        let formatter = self.format(val, quoted)?;
-        if let Some(unknown) = &formatter.unknown {
-            self.check_known(unknown)?;
-        }
-        Ok(formatter.text)
-    }
-
-    /// Like [`Self::stringify`], but also describes random numbers and incomplete replies.
-    pub(crate) fn format(&self, val: &Val, quoted: bool) -> RuntimeResult<BoundedString<'_>> {
-        let mut formatter = BoundedString::new(&self.heap, MAX_COLLECTION_LEN);
-        formatter.push(val, quoted);
-        self.charge_scan(formatter.scanned_len);
-        self.charge_allocation(formatter.text.len())?;
-        if formatter.unknown == Some(Val::LargeInt) {
-            return Err(overflow_error());
-        }
-        Ok(formatter)
-    }
-
-    /// Returns `str(val)`, truncated for display.
-    pub(crate) fn display(&self, val: &Val) -> String {
-        let mut formatter = BoundedString::new(&self.heap, MAX_DISPLAY_LEN);
-        formatter.push(val, false);
-        self.charge_scan(formatter.scanned_len);
-        formatter.into_display()
     }
 
     /// Emits a client response, decision or leadership claim, and records its source position.

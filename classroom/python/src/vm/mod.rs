@@ -21,6 +21,7 @@ mod rpc;
 mod run;
 mod state;
 mod step;
+mod text;
 
 use std::cell::Cell;
 
@@ -32,6 +33,7 @@ pub use state::{
     CallFrame, Caller, Coroutine, DurableState, PendingTimer, RuntimeError, Timer, VmOutput,
     VolatileState, WaitState,
 };
+pub(crate) use text::Text;
 
 pub(crate) type RuntimeResult<T> = Result<T, VmError>;
 

@@ -1,7 +1,7 @@
 //! The interpreter loop, and the rules for when a coroutine blocks on replies.
 
 use super::{CallFrame, RuntimeResult, Vm, WaitState};
-use crate::ast::CompareOp;
+use crate::ast::{BinaryOp, CompareOp};
 use crate::builtins::method_reads_its_arguments;
 use crate::builtins::number::reject_opaque;
 use crate::bytecode::Instruction;
@@ -92,17 +92,22 @@ impl Vm<'_> {
         if self.callback_depth >= MAX_CALLBACK_DEPTH {
             return Err(vm_error!(Unsupported, "python.nesting_too_deep"));
         }
+        let call_offset = self.offset;
         self.callback_depth += 1;
         let outcome = self.run(&mut vec![frame]);
         self.callback_depth -= 1;
         match outcome? {
-            RunOutcome::Returned(val) => Ok(val),
+            RunOutcome::Returned(val) => {
+                self.offset = call_offset;
+                Ok(val)
+            }
             RunOutcome::Blocked(_) => Err(vm_error!(Unsupported, "python.cannot_wait")),
         }
     }
 
     /// Returns whether `op` has to wait. A loop waits for the next reply, and any other use of a
-    /// reply list waits for all of them.
+    /// reply list waits for all of them. Turning it into text never waits, so that a `print` does not
+    /// change what a program does.
     fn must_wait(&self, op: Instruction, frame: &CallFrame, is_outermost: bool) -> bool {
         let operand_count = match op {
             Instruction::NextItem(_) => return self.awaits_next_reply(frame),
@@ -136,6 +141,7 @@ pub(super) fn nested_replies_error() -> VmError {
 fn inspected_operands(op: Instruction, frame: &CallFrame, vm: &Vm<'_>) -> usize {
     match op {
         Instruction::Compare(CompareOp::Is | CompareOp::IsNot) => 0,
+        Instruction::Binary(BinaryOp::Remainder) if matches!(frame.top(2)[0], Val::Str(_)) => 0,
         Instruction::GetIndex | Instruction::DeleteIndex => 2,
         Instruction::Binary(_) | Instruction::InPlace(_) | Instruction::Compare(_) => 2,
         Instruction::Slice => 4,
@@ -143,9 +149,7 @@ fn inspected_operands(op: Instruction, frame: &CallFrame, vm: &Vm<'_>) -> usize 
         | Instruction::JumpIfFalse(_)
         | Instruction::JumpOrPop { .. }
         | Instruction::Unpack(_)
-        | Instruction::UnpackStarred { .. }
-        | Instruction::Format(_) => 1,
-        Instruction::Concat(parts) => parts.into(),
+        | Instruction::UnpackStarred { .. } => 1,
         Instruction::Call(args, _) => {
             let args = usize::from(args);
             match frame.top(args + 1)[0] {
@@ -162,6 +166,7 @@ fn inspected_operands(op: Instruction, frame: &CallFrame, vm: &Vm<'_>) -> usize 
                 }
                 // A local method receives the reply list as is and can iterate over it.
                 Some(Obj::Instance(_)) => false,
+                None if matches!(receiver, Val::Str(_)) => vm.program.resolve(name) != "format",
                 _ => *receiver != Val::Node(vm.me) && !matches!(receiver, Val::Class(_)),
             };
             if reads_operands { operand_count } else { 0 }

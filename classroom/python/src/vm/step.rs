@@ -178,13 +178,7 @@ impl<'a> Vm<'a> {
                 let spec = self.program.consts[usize::from(spec)].clone();
                 format::format_value(self, &frame.pop(), &spec)?
             }
-            Instruction::Concat(count) => {
-                let mut joined = String::new();
-                for part in frame.pop_many(count) {
-                    joined.push_str(&self.stringify(&part, false)?);
-                }
-                self.new_str(&joined)?
-            }
+            Instruction::Concat(count) => self.concatenate(&frame.pop_many(count))?,
             Instruction::MakeClosure(code, count) => {
                 self.check_nested_size(Val::Closure(Rc::new((code, frame.pop_many(count)))))?
             }

@@ -187,6 +187,32 @@ class Node:
 }
 
 #[test]
+fn text_for_a_log_neither_waits_nor_fails() {
+    for (arguments, expected) in [
+        ("'got', replies", "got [1]"),
+        ("f'got {replies}'", "got [1]"),
+        ("'got ' + str(replies)", "got [1]"),
+        ("'got %s' % replies", "got [1]"),
+        ("'got {}'.format(replies)", "got [1]"),
+        ("f'{delay:.1f} ms'", "random(10, 20) ms"),
+        ("'%d ms' % delay", "random(10, 20) ms"),
+        ("repr(delay) + ' ms'", "random(10, 20) ms"),
+    ] {
+        let program = format!(
+            "
+class Node:
+    def write(self, key, value):
+        replies, delay = ask(nodes).number(), random(10, 20)
+        next(iter(replies))
+        print({arguments})
+    def number(self): return self.id
+"
+        );
+        assert_eq!(log_of_write(&program), [expected, "None"], "{arguments}");
+    }
+}
+
+#[test]
 fn storing_replies_in_a_collection_does_not_wait_for_them() {
     // One of the others is down, so a statement that waits never ends.
     for (statement, waits) in [
