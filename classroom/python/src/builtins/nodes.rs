@@ -42,7 +42,7 @@ pub(crate) fn ask(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 /// Converts a delay or a `random(…)` range to its minimum and maximum in milliseconds.
 pub(crate) fn delay_range(vm: &Vm<'_>, delay: &Val) -> RuntimeResult<(i64, i64)> {
     let (min, max) = match delay {
-        Val::RandomRange(min, max) => (min.get().round() as i64, max.get().round() as i64),
+        Val::RandomRange(min, max, _) => (min.get().round() as i64, max.get().round() as i64),
         Val::Float(delay) => (delay.get().round() as i64, delay.get().round() as i64),
         _ => (vm.expect_int(delay)?, vm.expect_int(delay)?),
     };

@@ -1,7 +1,7 @@
 //! Numeric built-in functions, and those of the `math` module.
 
 use super::strings::has_foreign_digit;
-use super::{CallArgs, operators};
+use super::{CallArgs, operators, random};
 use crate::ast::BinaryOp;
 use crate::error::{VmError, unsupported, vm_error};
 use crate::value::{OrderedFloat, Val};
@@ -56,9 +56,7 @@ pub(crate) fn abs(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 pub(crate) fn int(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     match args.positional.first() {
         None => Ok(Val::Int(0)),
-        // Durations are rounded to whole milliseconds anyway.
-        Some(range @ Val::RandomRange(..)) => Ok(range.clone()),
-        Some(Val::Float(value)) => truncate(value.get()),
+        Some(number @ (Val::Float(_) | Val::RandomRange(..))) => round_with(vm, number, f64::trunc),
         Some(Val::Node(node)) => Ok(Val::Int(i64::from(*node) + 1)),
         Some(Val::Str(text)) => match text.trim().parse() {
             Ok(number) => Ok(Val::Int(number)),
@@ -99,10 +97,14 @@ pub(crate) fn float(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 }
 
 pub(crate) fn round(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    if let Val::RandomRange(..) = args.first() {
-        return Ok(args.first().clone());
-    }
     let digits = args.positional.get(1).filter(|value| **value != Val::None);
+    if let range @ Val::RandomRange(..) = args.first() {
+        return match digits.map_or(Ok(0), |digits| vm.expect_int(digits))? {
+            0 => round_with(vm, range, f64::round_ties_even),
+            1.. => Ok(range.clone()),
+            _ => Err(vm_error!(Unsupported, "python.use_random")),
+        };
+    }
     let Val::Float(value) = args.first() else {
         let integer = vm.expect_int(args.first())?;
         let digits = digits.map_or(Ok(0), |value| vm.expect_int(value))?;
@@ -157,7 +159,8 @@ pub(crate) fn ceil(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 
 fn round_with(vm: &Vm<'_>, val: &Val, round: fn(f64) -> f64) -> RuntimeResult<Val> {
     match val {
-        Val::Int(_) | Val::RandomRange(..) => Ok(val.clone()),
+        Val::Int(_) => Ok(val.clone()),
+        Val::RandomRange(min, max, ends) => random::round_range(min.get(), max.get(), *ends, round),
         _ => truncate(round(vm.expect_number(val)?)),
     }
 }

@@ -1,6 +1,6 @@
 //! `min`, `max` and `sorted`.
 
-use super::{CallArgs, comparisons};
+use super::{CallArgs, comparisons, random};
 use crate::ast::CompareOp;
 use crate::error::vm_error;
 use crate::value::Val;
@@ -51,7 +51,12 @@ fn extremum(
         return default.ok_or_else(|| vm_error!(ValueError, "python.empty_sequence", name = name));
     };
     for candidate in items {
-        if comparisons::holds(vm, preferred, &candidate.0, &best.0)? {
+        if args.keyword("key").is_none()
+            && let Some(capped) = random::cap(preferred, &candidate.0, &best.0)
+        {
+            let capped = capped?;
+            best = (capped.clone(), capped);
+        } else if comparisons::holds(vm, preferred, &candidate.0, &best.0)? {
             best = candidate;
         }
     }

@@ -63,7 +63,7 @@ pub enum Val {
     /// Start, stop and step.
     Range(i64, i64, i64),
     /// The result of `random(min, max)`: a range from which the simulator samples a delay.
-    RandomRange(OrderedFloat, OrderedFloat),
+    RandomRange(OrderedFloat, OrderedFloat, RangeEnds),
     /// A user-defined function.
     Function(FunctionIndex),
     /// A function and the values and cells that it captured.
@@ -79,6 +79,15 @@ pub enum Val {
     EnumMember(Rc<EnumMember>),
     /// The result of a comparison method that leaves the decision to the other operand.
     NotImplemented,
+}
+
+/// Whether a random number can equal the ends of its range.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum RangeEnds {
+    /// As for `randint`.
+    Included,
+    /// As for `uniform`, which practically never returns them.
+    Excluded,
 }
 
 /// A mutable heap object.

@@ -149,7 +149,9 @@ impl<'a> BoundedString<'a> {
             Val::Node(node) => write!(self.text, "node {}", u32::from(*node) + 1),
             Val::Range(start, stop, 1) => write!(self.text, "range({start}, {stop})"),
             Val::Range(start, stop, step) => write!(self.text, "range({start}, {stop}, {step})"),
-            Val::RandomRange(min, max) => write!(self.text, "random({}, {})", min.get(), max.get()),
+            Val::RandomRange(min, max, _) => {
+                write!(self.text, "random({}, {})", min.get(), max.get())
+            }
             Val::Class(_) => self.text.write_str("class"),
             Val::EnumMember(member) => write!(self.text, "{}.{}", member.class_name, member.name),
             Val::NotImplemented => self.text.write_str("NotImplemented"),

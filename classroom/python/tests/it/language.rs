@@ -321,15 +321,26 @@ class Node:
 }
 
 #[test]
-fn random_durations_can_be_scaled_and_shifted() {
+fn random_durations_can_be_scaled_shifted_rounded_and_capped() {
     let cases = [
         ("random.randint(100, 200)", (100, 200)),
         ("random.uniform(0.5, 1.5) * 100", (50, 150)),
         ("int(100 + random.random() * 50)", (100, 150)),
         ("1000 - random.randrange(101) / 2", (950, 1000)),
+        ("100 + int(random.random()) * 500", (100, 100)),
+        ("100 + random.randint(0, 9) // 10 * 500", (100, 100)),
+        ("100 + round(random.uniform(0, 0.5)) * 500", (100, 100)),
+        ("math.ceil(random.random()) * 500", (500, 500)),
+        ("100 + int(random.randint(0, 1)) * 500", (100, 600)),
+        ("100 + int(random.random() * 3) * 100", (100, 300)),
+        ("min(random(10, 3000), 2000)", (10, 2000)),
+        ("min(2000, random(10, 100))", (10, 100)),
+        ("min(random(2000, 3000), 2000)", (2000, 2000)),
+        ("max(50, random(10, 100), 20)", (50, 100)),
     ];
     for (duration, (min_ms, max_ms)) in cases {
-        let source = format!("import random\nclass Node:\n def start(self): sleep({duration})");
+        let source =
+            format!("import math, random\nclass Node:\n def start(self): sleep({duration})");
         let program = compile(&source).expect("the program is valid");
         let disk = &mut DurableState::default();
         let (_, outputs) = Vm::start(&program, 0, 1, disk).finish(disk);
