@@ -226,12 +226,17 @@ fn request_that_hangs_only_because_iteration_is_eager_is_unsupported() {
     for (expression, verdict) in [
         ("zip(range(majority), CALLS)", CheckVerdict::Unsupported),
         ("(ok for ok in CALLS if ok)", CheckVerdict::Unsupported),
+        (
+            "islice((ok for ok in CALLS if ok), majority)",
+            CheckVerdict::Unsupported,
+        ),
         ("list(ok for ok in CALLS if ok)", CheckVerdict::Wrong),
         ("[ok for ok in CALLS if ok]", CheckVerdict::Wrong),
     ] {
         let program = task
             .solution
             .replace(calls, &expression.replace("CALLS", calls));
+        let program = format!("from itertools import islice\n{program}");
         let report = task.grade_until_failure(&program, DEFAULT_SEED);
         assert_eq!(report.verdict(), verdict, "{expression}");
     }

@@ -56,7 +56,7 @@ fn add_counts(vm: &mut Vm<'_>, counter: &Val, source: &Val) -> RuntimeResult<()>
         Some(Obj::Dict(pairs, _)) => pairs.clone(),
         _ if *source == Val::None => Vec::new(),
         _ => vm
-            .items(source)?
+            .take_items(source)?
             .into_iter()
             .map(|item| (item, Val::Int(1)))
             .collect(),

@@ -6,7 +6,7 @@ use super::number::float_value;
 use super::sets::check_hashable;
 use crate::ast::CompareOp;
 use crate::error::{unsupported, vm_error};
-use crate::value::{Obj, Val, as_float, as_int, as_object, length};
+use crate::value::{Obj, Val, as_float, as_int, as_object, is_iterator, length};
 use crate::vm::{RuntimeResult, Vm};
 
 /// The integers of which CPython has only one object each.
@@ -111,7 +111,7 @@ fn is_list_and_set(vm: &Vm<'_>, a: &Val, b: &Val) -> bool {
     )
 }
 
-fn contains(vm: &Vm<'_>, val: &Val, container: &Val) -> RuntimeResult<bool> {
+fn contains(vm: &mut Vm<'_>, val: &Val, container: &Val) -> RuntimeResult<bool> {
     if let Some(Obj::Dict(..) | Obj::Set(_)) = as_object(&vm.heap, container) {
         check_hashable(vm, val)?;
     }
@@ -134,6 +134,14 @@ fn contains(vm: &Vm<'_>, val: &Val, container: &Val) -> RuntimeResult<bool> {
                 let distance = i128::from(number) - i128::from(*start);
                 distance % step == 0 && (0..count.into()).contains(&(distance / step))
             }))
+        }
+        _ if is_iterator(&vm.heap, container) => {
+            while let Some(item) = vm.advance(container)? {
+                if vm.values_equal(&item, val) {
+                    return Ok(true);
+                }
+            }
+            Ok(false)
         }
         _ => Ok(vm.contains(&vm.items(container)?, val)),
     }

@@ -42,8 +42,8 @@ pub(crate) fn insert_all(vm: &mut Vm<'_>, dict: &Val, source: &Val) -> RuntimeRe
         }
         return Ok(());
     }
-    for pair in vm.items(source)? {
-        let [key, val] = &vm.items(&pair)?[..] else {
+    for pair in vm.take_items(source)? {
+        let [key, val] = &vm.take_items(&pair)?[..] else {
             return Err(vm_error!(ValueError, "python.expected_pairs"));
         };
         index::set(vm, dict, key.clone(), val.clone())?;

@@ -53,21 +53,21 @@ pub(crate) fn sum(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     if let Val::Str(_) = sum {
         vm.expect_number(&sum)?;
     }
-    for val in vm.items(args.first())? {
+    for val in vm.take_items(args.first())? {
         sum = operators::binary_op(vm, BinaryOp::Add, &sum, &val)?;
     }
     Ok(sum)
 }
 
 pub(crate) fn any(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    let values = vm.items(args.first())?;
+    let values = vm.take_items(args.first())?;
     Ok(Val::Bool(
         values.iter().any(|item| is_truthy(&vm.heap, item)),
     ))
 }
 
 pub(crate) fn all(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    let values = vm.items(args.first())?;
+    let values = vm.take_items(args.first())?;
     Ok(Val::Bool(
         values.iter().all(|item| is_truthy(&vm.heap, item)),
     ))
@@ -90,10 +90,10 @@ pub(crate) fn repr(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 }
 
 /// Returns the items of the first argument, or an empty list if there are no arguments.
-pub(crate) fn first_arg_items(vm: &Vm<'_>, args: &CallArgs) -> RuntimeResult<Vec<Val>> {
+pub(crate) fn first_arg_items(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Vec<Val>> {
     args.positional
         .first()
-        .map_or(Ok(Vec::new()), |value| vm.items(value))
+        .map_or(Ok(Vec::new()), |value| vm.take_items(value))
 }
 
 pub(crate) fn list(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
@@ -102,14 +102,15 @@ pub(crate) fn list(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 }
 
 pub(crate) fn tuple(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    vm.new_tuple(first_arg_items(vm, args)?)
+    let items = first_arg_items(vm, args)?;
+    vm.new_tuple(items)
 }
 
 pub(crate) fn enumerate(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let start = args.positional.get(1).or(args.keyword("start"));
     let start = start.map_or(Ok(0), |start| vm.expect_int(start))?;
     let mut pairs = Vec::new();
-    for (index, val) in vm.items(args.first())?.into_iter().enumerate() {
+    for (index, val) in vm.take_items_early(args.first())?.into_iter().enumerate() {
         let number = Val::Int(start.saturating_add(index as i64));
         pairs.push(vm.new_tuple(vec![number, val])?);
     }
@@ -117,7 +118,7 @@ pub(crate) fn enumerate(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> 
 }
 
 pub(crate) fn zip(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    let lists = args.positional.iter().map(|item| vm.items(item));
+    let lists = args.positional.iter().map(|item| vm.take_items_early(item));
     let lists: Vec<Vec<Val>> = lists.collect::<RuntimeResult<_>>()?;
     let length = lists.iter().map(Vec::len).min().unwrap_or(0);
     let rows = (0..length)
@@ -140,7 +141,7 @@ pub(crate) fn reversed(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 }
 
 pub(crate) fn map(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    let values = vm.items(args.second())?.into_iter();
+    let values = vm.take_items_early(args.second())?.into_iter();
     let results = values.map(|item| vm.call_sync(args.first(), vec![item]));
     let results = results.collect::<RuntimeResult<_>>()?;
     vm.new_list_of_kind(results, ListKind::Generated)
@@ -148,7 +149,7 @@ pub(crate) fn map(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 
 pub(crate) fn filter(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let mut kept = Vec::new();
-    for item in vm.items(args.second())? {
+    for item in vm.take_items_early(args.second())? {
         let keep = match args.first() {
             Val::None => item.clone(),
             function => vm.call_sync(function, vec![item.clone()])?,

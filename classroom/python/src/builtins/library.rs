@@ -98,7 +98,7 @@ const UNSUPPORTED_ATTRIBUTES: [(&str, &str); 11] = [
 /// The built-ins that CPython lets a program call with more arguments, or with none.
 const WIDER_SIGNATURES: &str = "\
     collections.deque copy.deepcopy count difference endswith find index int intersection iter \
-    map popitem pow random.randrange replace split startswith str strip type union update";
+    itertools.islice map popitem pow random.randrange replace split startswith str strip type union update";
 
 /// The keyword arguments that some built-in has in CPython but not here.
 const UNSUPPORTED_KEYWORDS: &str = "\

@@ -71,7 +71,7 @@ fn popleft(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 }
 
 pub(crate) fn extend(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    let new_items = vm.items(args.second())?;
+    let new_items = vm.take_items(args.second())?;
     let length = items_mut(vm, args.first()).len();
     vm.check_size(length + new_items.len())?;
     items_mut(vm, args.first()).extend(new_items);

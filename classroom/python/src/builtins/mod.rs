@@ -8,6 +8,7 @@ mod dicts;
 pub(crate) mod format;
 mod general;
 pub(crate) mod index;
+mod itertools;
 pub(crate) mod library;
 mod lists;
 pub(crate) mod nodes;
@@ -134,6 +135,14 @@ static FUNCTIONS: &[Builtin] = &[
     ),
     builtin("copy.copy", 1, 1, &[], reflection::copy),
     builtin("copy.deepcopy", 1, 1, &[], reflection::deepcopy),
+    builtin(
+        "itertools.count",
+        0,
+        2,
+        &["start", "step"],
+        itertools::count,
+    ),
+    builtin("itertools.islice", 2, 3, &[], itertools::islice),
     builtin("math.ceil", 1, 1, &[], number::ceil),
     builtin("math.floor", 1, 1, &[], number::floor),
     builtin("math.isinf", 1, 1, &[], number::isinf),
@@ -174,13 +183,16 @@ impl BuiltinId {
     pub(crate) fn reads_its_arguments(self) -> bool {
         !matches!(
             self.name(),
-            "iter" | "isinstance" | "print" | "repr" | "str" | "type"
+            "iter" | "itertools.islice" | "isinstance" | "print" | "repr" | "str" | "type"
         )
     }
 
     /// Returns whether CPython would read the arguments only as far as the result is used.
     pub(crate) fn is_lazy_in_cpython(self) -> bool {
-        matches!(self.name(), "enumerate" | "filter" | "map" | "zip")
+        matches!(
+            self.name(),
+            "enumerate" | "filter" | "itertools.islice" | "map" | "zip"
+        )
     }
 }
 

@@ -17,7 +17,7 @@ const MAX_DELAY_MS: i64 = 3_600_000;
 pub(crate) fn ask(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let targets = match args.first() {
         Val::Node(node) => vec![Val::Node(*node)],
-        collection => vm.items(collection)?,
+        collection => vm.take_items(collection)?,
     };
     let mut nodes = Vec::new();
     for target in targets {

@@ -157,7 +157,7 @@ fn pop(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 }
 
 fn update(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    for val in vm.items(args.second())? {
+    for val in vm.take_items(args.second())? {
         append(vm, args.first(), val)?;
     }
     Ok(Val::None)
@@ -165,7 +165,7 @@ fn update(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 
 /// Converts the method's argument, which may be any iterable, to a set.
 fn argument_as_set(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    let items = vm.items(args.second())?;
+    let items = vm.take_items(args.second())?;
     new(vm, items)
 }
 

@@ -34,7 +34,7 @@ fn extremum(
     preferred: CompareOp,
 ) -> RuntimeResult<Val> {
     let items = match &args.positional[..] {
-        [items] => vm.items(items)?,
+        [items] => vm.take_items(items)?,
         _ if args.keyword("default").is_some() => {
             return Err(vm_error!(
                 TypeError,
@@ -64,7 +64,7 @@ fn extremum(
 }
 
 pub(crate) fn sorted(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    let items = vm.items(args.first())?;
+    let items = vm.take_items(args.first())?;
     let items = sort(vm, items, args)?;
     vm.new_list(items)
 }

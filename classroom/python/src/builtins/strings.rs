@@ -77,7 +77,7 @@ fn split(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 fn join(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let separator = expect_str(vm, args.first())?;
     let mut joined = String::new();
-    for (index, part) in vm.items(args.second())?.iter().enumerate() {
+    for (index, part) in vm.take_items(args.second())?.iter().enumerate() {
         joined.push_str(if index > 0 { separator } else { "" });
         joined.push_str(expect_str(vm, part)?);
         vm.check_size(joined.len())?;

@@ -110,6 +110,8 @@ pub enum Obj {
         sequence: Val,
         /// The position of the next item.
         position: i64,
+        /// The position at which the iterator ends, even if `sequence` has more items.
+        end: i64,
         /// The length that `sequence` must keep, if it is a dict, a set or a deque.
         fixed_length: Option<i64>,
     },
@@ -118,9 +120,14 @@ pub enum Obj {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum ListKind {
     Plain,
-    /// The items of what is an iterator in CPython, such as a generator or `zip(…)`. Only such a
-    /// list can be passed to `next`.
+    /// The items of what is an iterator in CPython, such as a generator or `zip(…)`. They can be
+    /// read only once.
     Generated,
+    /// A copy of replies. Like them, it can be passed to `next` and read any number of times.
+    Received,
+    /// What remains of an iterator that a function such as `map` has read. It is empty, although
+    /// CPython might not have read all of it yet.
+    Overread,
     Deque,
 }
 
@@ -169,7 +176,7 @@ pub struct Packet {
 impl Replies {
     /// Returns the replies so far as a list, for a holder that cannot wait for more.
     pub(crate) fn to_list(&self) -> Obj {
-        Obj::List(self.received.clone(), ListKind::Generated)
+        Obj::List(self.received.clone(), ListKind::Received)
     }
 }
 
@@ -179,6 +186,7 @@ impl Obj {
         Obj::Iterator {
             sequence,
             position: 0,
+            end: i64::MAX,
             fixed_length,
         }
     }
@@ -287,11 +295,21 @@ pub(crate) fn as_list<'a>(heap: &'a [Obj], val: &Val) -> Option<(&'a [Val], bool
     }
 }
 
+/// Matches the values whose items can be read only once.
+pub(crate) fn is_iterator(heap: &[Obj], val: &Val) -> bool {
+    matches!(
+        as_object(heap, val),
+        Some(Obj::Iterator { .. } | Obj::List(_, ListKind::Generated | ListKind::Overread))
+    )
+}
+
 /// Matches the replies to an `ask`, or an iterator over them, while some are outstanding.
 pub(crate) fn is_incomplete_replies(heap: &[Obj], val: &Val) -> bool {
     match as_object(heap, val) {
         Some(Obj::Replies(replies)) => replies.pending != 0 && !replies.is_single,
-        Some(Obj::Iterator { sequence, .. }) => is_incomplete_replies(heap, sequence),
+        Some(Obj::Iterator { sequence, end, .. }) => {
+            is_incomplete_replies(heap, sequence) && length(heap, sequence) < Some(*end)
+        }
         _ => false,
     }
 }

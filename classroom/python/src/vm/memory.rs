@@ -147,18 +147,9 @@ impl Vm<'_> {
         &mut self.heap[address as usize]
     }
 
-    /// Returns the items of an iterable: its elements, characters or dict keys.
+    /// Returns the items of a collection: its elements, characters or dict keys. For a value that may
+    /// be an iterator, use [`Self::take_items`].
     pub(crate) fn items(&self, iterable: &Val) -> RuntimeResult<Vec<Val>> {
-        if let Some(Obj::Iterator {
-            sequence, position, ..
-        }) = value::as_object(&self.heap, iterable)
-        {
-            return Ok(self
-                .items(sequence)?
-                .into_iter()
-                .skip(*position as usize)
-                .collect());
-        }
         self.check_known(iterable)?;
         if matches!(iterable, Val::Class(_)) {
             return Err(unsupported("for … in Class"));

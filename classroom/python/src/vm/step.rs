@@ -229,7 +229,7 @@ impl<'a> Vm<'a> {
         target_count: usize,
         star: Option<usize>,
     ) -> RuntimeResult<()> {
-        let mut items = self.items(&frame.pop())?;
+        let mut items = self.take_items(&frame.pop())?;
         if let Some(star) = star
             && let Some(rest_len) = (items.len() + 1).checked_sub(target_count)
         {

@@ -212,6 +212,7 @@ const UNSUPPORTED_CASES: &[(&str, usize, &str)] = &[
     ),
     ("a = others[0].start", 1, "unsupported"),
     ("a = getattr(others[0], 'role', None)", 1, "unsupported"),
+    ("a = iter([1])\nzip(a, a)", 2, "overread"),
     ("a = 1\na == 2", 2, "unused_comparison"),
     ("self.start", 1, "not_called"),
     (

@@ -142,6 +142,24 @@ class Node:
 }
 
 #[test]
+fn slice_of_replies_waits_only_for_those_that_it_includes() {
+    let program = "
+from itertools import islice
+class Node:
+    def write(self, key, value):
+        print(max(islice(ask(nodes).number(), majority)))
+        for number in islice(ask(nodes).number(), 1, majority):
+            print(number)
+        replies = iter(ask(nodes).number())
+        print(list(islice(replies, 1)), list(islice(replies, 1)))
+        print(list(islice(ask(nodes, within=500).number(), 3)))
+        print(list(islice(ask(nodes).number(), 3)))
+    def number(self): return self.id
+";
+    assert_eq!(log_of_write(program), ["2", "2", "[1] [2]", "[1, 2]"]);
+}
+
+#[test]
 fn incomplete_replies_are_never_sent_in_a_result() {
     let run = |replies: &str| {
         let program = format!(

@@ -1,10 +1,10 @@
-def count(limit):
+def tally(limit):
     acks = 0
     enough = lambda: acks >= limit
     while not enough():
         acks += 1
     return acks
-print(count(3))
+print(tally(3))
 #> 3
 
 def rebind(n):
