@@ -348,6 +348,8 @@ pub(crate) struct FunctionDef {
     pub params: Vec<Param>,
     /// The number of parameters that follow a `*`.
     pub keyword_only_count: usize,
+    /// Whether the parameter before those is `*args`. Its default value is the empty tuple.
+    pub is_variadic: bool,
     pub decorators: Vec<Expr>,
     pub body: Vec<Stmt>,
 }

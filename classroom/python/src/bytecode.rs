@@ -188,6 +188,8 @@ pub struct CodeObject {
     pub defaults: Vec<DefaultValue>,
     /// The number of trailing parameters that must be passed by name.
     pub keyword_only_count: usize,
+    /// The index of the parameter `*args`, which gets a tuple of the remaining positional arguments.
+    pub variadic_param: Option<usize>,
     /// Whether this is a method of the node class, whose slot 0 holds the node as an implicit `self`.
     pub is_node_method: bool,
     pub kind: MethodKind,

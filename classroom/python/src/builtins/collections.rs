@@ -1,9 +1,9 @@
-//! `Counter`, `defaultdict`, `deque` and `OrderedDict` from the `collections` module.
+//! `Counter`, `defaultdict`, `deque`, `OrderedDict` and named tuples from the `collections` module.
 
-use super::{Builtin, CallArgs, builtin, dicts, general, index, operators, sorting};
+use super::{ANY_KEYWORD, Builtin, CallArgs, builtin, dicts, general, index, operators, sorting};
 use crate::ast::BinaryOp;
 use crate::error::vm_error;
-use crate::value::{DictKind, ListKind, Obj, Val, as_object};
+use crate::value::{DictKind, ListKind, Obj, Val, as_instance, as_object};
 use crate::vm::{RuntimeResult, Vm};
 
 /// The methods that a `Counter` has in addition to, or instead of, those of a dict.
@@ -12,6 +12,28 @@ pub(crate) const COUNTER_METHODS: &[Builtin] = &[
     builtin("total", 0, 0, &[], total),
     builtin("update", 1, 1, &[], update),
 ];
+
+pub(crate) const NAMED_TUPLE_METHODS: &[Builtin] =
+    &[builtin("_replace", 0, 0, ANY_KEYWORD, replace_fields)];
+
+fn replace_fields(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let Some(mut tuple) = as_instance(&vm.heap, args.first()).cloned() else {
+        unreachable!("the receiver is a named tuple");
+    };
+    vm.charge_copies(tuple.values.len())?;
+    for (name, val) in &args.keyword {
+        if tuple.get(name).is_none() {
+            return Err(vm_error!(
+                ValueError,
+                "python.no_such_argument",
+                name = "_replace",
+                argument = &**name
+            ));
+        }
+        tuple.set(name, val.clone());
+    }
+    Ok(vm.allocate(Obj::Instance(Box::new(tuple))))
+}
 
 pub(crate) fn defaultdict(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let factory = args.positional.first().cloned().unwrap_or_default();

@@ -1,7 +1,7 @@
 //! The `dict` constructor and dict methods.
 
 use super::index::{self, find, key_error, pairs};
-use super::{Builtin, CallArgs, builtin};
+use super::{ANY_KEYWORD, Builtin, CallArgs, builtin};
 use crate::error::vm_error;
 use crate::value::{DictKind, Obj, Val};
 use crate::vm::{RuntimeResult, Vm};
@@ -14,7 +14,7 @@ pub(crate) const METHODS: &[Builtin] = &[
     builtin("pop", 1, 2, &[], pop),
     builtin("popitem", 0, 0, &[], popitem),
     builtin("setdefault", 1, 2, &[], setdefault),
-    builtin("update", 1, 1, &[], update),
+    builtin("update", 0, 1, ANY_KEYWORD, update),
     builtin("clear", 0, 0, &[], clear),
     builtin("copy", 0, 0, &[], super::reflection::copy),
 ];
@@ -125,7 +125,12 @@ fn setdefault(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 }
 
 fn update(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    insert_all(vm, args.first(), args.second())?;
+    if let Some(source) = args.positional.get(1) {
+        insert_all(vm, args.first(), source)?;
+    }
+    for (key, val) in &args.keyword {
+        index::set(vm, args.first(), Val::Str(key.clone()), val.clone())?;
+    }
     Ok(Val::None)
 }
 

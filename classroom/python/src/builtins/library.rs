@@ -2,7 +2,7 @@
 
 use std::f64::consts::{E, PI};
 
-use super::{BuiltinId, function_names};
+use super::{BuiltinId, function_names, logging};
 use crate::class::ClassId;
 use crate::error::ExceptionType;
 use crate::value::{OrderedFloat, Val, str_value};
@@ -57,7 +57,7 @@ const UNSUPPORTED_BUILTINS: &str = "\
 
 /// Types, and the attributes that they have in CPython but not here. A list also stands for a view
 /// of a dict. The interpreter's exceptions lack `args` if that would hold CPython's wording.
-const UNSUPPORTED_ATTRIBUTES: [(&str, &str); 11] = [
+const UNSUPPORTED_ATTRIBUTES: [(&str, &str); 12] = [
     (
         "bool int float",
         "as_integer_ratio bit_count bit_length conjugate denominator from_bytes fromhex hex imag \
@@ -81,10 +81,15 @@ const UNSUPPORTED_ATTRIBUTES: [(&str, &str); 11] = [
         "dict collections.Counter collections.OrderedDict collections.defaultdict",
         "_keep_positive default_factory elements fromkeys move_to_end subtract",
     ),
+    (
+        logging::LOGGER,
+        "addFilter addHandler fatal getChild getEffectiveLevel hasHandlers isEnabledFor log \
+        removeHandler warn",
+    ),
     ("range", "start step stop"),
     (
         "namedtuple",
-        "_asdict _field_defaults _fields _make _replace count index",
+        "_asdict _field_defaults _fields _make count index",
     ),
     ("type", "_field_defaults _fields _make mro"),
     ("Enum", "_name_ _value_ name value"),
@@ -129,6 +134,7 @@ pub(crate) fn lookup(name: &str) -> Option<Val> {
             BuiltinId::from_name(name)
                 .map(Val::Builtin)
                 .or(exception.map(Val::Class))
+                .or_else(|| logging::lookup(name.strip_prefix("logging.")?))
         }
     }
 }

@@ -11,6 +11,7 @@ pub(crate) mod index;
 mod itertools;
 pub(crate) mod library;
 mod lists;
+mod logging;
 pub(crate) mod nodes;
 pub(crate) mod number;
 pub(crate) mod operators;
@@ -20,9 +21,12 @@ pub(crate) mod sets;
 mod sorting;
 pub(crate) mod strings;
 
+use std::rc::Rc;
+
 use quorate_core::msg;
 
 use crate::ast::Symbol;
+use crate::class::ClassKind;
 use crate::error::{unsupported, vm_error};
 use crate::value::{DictKind, ListKind, Obj, Val, as_object};
 use crate::vm::{RuntimeResult, Vm};
@@ -33,7 +37,7 @@ pub(crate) struct Builtin {
     /// Bounds on the number of positional arguments, excluding the receiver.
     min_args: usize,
     max_args: usize,
-    /// The accepted keyword arguments.
+    /// The accepted keyword arguments, or [`ANY_KEYWORD`].
     keywords: &'static [&'static str],
     run: BuiltinFn,
 }
@@ -43,7 +47,7 @@ type BuiltinFn = fn(&mut Vm<'_>, &CallArgs) -> RuntimeResult<Val>;
 /// The arguments of a call to a built-in, already checked against its signature.
 pub(crate) struct CallArgs {
     positional: Vec<Val>,
-    keyword: Vec<(&'static str, Val)>,
+    keyword: Vec<(Rc<str>, Val)>,
 }
 
 impl CallArgs {
@@ -56,7 +60,10 @@ impl CallArgs {
     }
 
     fn keyword(&self, name: &str) -> Option<&Val> {
-        let (_, val) = self.keyword.iter().find(|(keyword, _)| *keyword == name)?;
+        let (_, val) = self
+            .keyword
+            .iter()
+            .find(|(keyword, _)| **keyword == *name)?;
         Some(val)
     }
 }
@@ -78,6 +85,7 @@ const fn builtin(
 }
 
 const UNLIMITED: usize = usize::MAX;
+const ANY_KEYWORD: &[&str] = &["**"];
 
 /// The built-in functions, followed by the library functions under their qualified names.
 static FUNCTIONS: &[Builtin] = &[
@@ -143,6 +151,11 @@ static FUNCTIONS: &[Builtin] = &[
         itertools::count,
     ),
     builtin("itertools.islice", 2, 3, &[], itertools::islice),
+    builtin("logging.getLogger", 0, 1, &["name"], logging::get_logger),
+    logging::discarding("logging.log"),
+    builtin(logging::LOGGER, 0, UNLIMITED, &[], |_, _| {
+        Err(unsupported("logging.Logger(…)"))
+    }),
     builtin("math.ceil", 1, 1, &[], number::ceil),
     builtin("math.floor", 1, 1, &[], number::floor),
     builtin("math.isinf", 1, 1, &[], number::isinf),
@@ -183,7 +196,14 @@ impl BuiltinId {
     pub(crate) fn reads_its_arguments(self) -> bool {
         !matches!(
             self.name(),
-            "iter" | "itertools.islice" | "isinstance" | "print" | "repr" | "str" | "type"
+            "iter"
+                | "itertools.islice"
+                | "isinstance"
+                | "logging.log"
+                | "print"
+                | "repr"
+                | "str"
+                | "type"
         )
     }
 
@@ -225,6 +245,8 @@ pub(crate) fn method_names<'a>() -> impl Iterator<Item = &'a str> {
         lists::LIST_METHODS,
         lists::DEQUE_METHODS,
         lists::SEQUENCE_METHODS,
+        logging::METHODS,
+        collections::NAMED_TUPLE_METHODS,
         dicts::METHODS,
         collections::COUNTER_METHODS,
         sets::METHODS,
@@ -292,6 +314,10 @@ fn find_method(vm: &Vm<'_>, receiver: &Val, name: &str) -> Option<&'static Built
         }
         (_, Some(Obj::Dict(..))) => &[dicts::METHODS],
         (_, Some(Obj::Set(_))) => &[sets::METHODS],
+        (_, Some(Obj::Instance(instance))) if instance.kind == ClassKind::NamedTuple => {
+            &[collections::NAMED_TUPLE_METHODS]
+        }
+        (Val::Builtin(builtin), _) if builtin.name() == logging::LOGGER => &[logging::METHODS],
         _ => &[],
     };
     tables
@@ -314,11 +340,7 @@ fn run(
     let mut keyword_args = Vec::new();
     for (name, val) in names.iter().zip(keyword_values) {
         let name_str = vm.program.resolve(*name);
-        let Some(keyword) = builtin
-            .keywords
-            .iter()
-            .find(|keyword| **keyword == name_str)
-        else {
+        if !builtin.keywords.contains(&name_str) && builtin.keywords != ANY_KEYWORD {
             let mut error = vm_error!(
                 TypeError,
                 "python.no_such_argument",
@@ -336,8 +358,8 @@ fn run(
                 error = unsupported(&format!("{}({name_str}=…)", builtin.name));
             }
             return Err(error);
-        };
-        keyword_args.push((*keyword, val));
+        }
+        keyword_args.push((vm.program.shared_name(*name).clone(), val));
     }
     let arg_count = positional.len() - implicit_args;
     let is_unusual = arg_count > builtin.max_args || (arg_count == 0 && builtin.min_args > 0);

@@ -58,6 +58,7 @@ impl Compiler {
             offset,
             params: params.to_vec(),
             keyword_only_count: 0,
+            is_variadic: false,
             decorators: Vec::new(),
             body: vec![Stmt { offset, kind }],
         })
@@ -139,6 +140,8 @@ impl Compiler {
         }
         let code = &mut self.builder.code;
         code.keyword_only_count = def.keyword_only_count.min(code.params.len());
+        let last_positional = (code.params.len() - code.keyword_only_count).checked_sub(1);
+        code.variadic_param = last_positional.filter(|_| def.is_variadic);
         for capture in captures {
             let slot = self.add_local(&capture.name);
             self.builder.cells.extend(capture.is_cell.then_some(slot));

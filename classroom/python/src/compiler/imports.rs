@@ -3,10 +3,13 @@
 //! An `import` never fails, because programs often import modules that they do not use. Using a
 //! name that [`library`] lacks is reported as unsupported.
 
+use quorate_core::msg;
+
 use super::Compiler;
 use super::names::all_statements;
 use crate::ast::{
-    CompileResult, Expr, ExprKind, ImportedName, SourceOffset, Stmt, StmtKind, unsupported_feature,
+    CompileResult, Expr, ExprKind, ImportedName, SourceOffset, Stmt, StmtKind, unsupported_error,
+    unsupported_feature,
 };
 use crate::builtins::library;
 
@@ -72,7 +75,13 @@ impl Compiler {
         name: &str,
     ) -> CompileResult<()> {
         let Some(value) = library::lookup(name) else {
-            return unsupported_feature(offset, name);
+            return match name.split_once('.') {
+                Some(("json", _)) => unsupported_error(offset, msg!("python.json", word = name)),
+                Some(("random", "choice" | "choices" | "sample" | "shuffle")) => {
+                    unsupported_error(offset, msg!("python.random_choice", word = name))
+                }
+                _ => unsupported_feature(offset, name),
+            };
         };
         self.emit_constant(offset, &value);
         Ok(())
@@ -88,9 +97,12 @@ impl Compiler {
     }
 
     pub(super) fn unsupported_decorator<T>(&self, decorator: &Expr) -> CompileResult<T> {
+        if matches!(&decorator.kind, ExprKind::Attribute(_, name) if name == "setter") {
+            return unsupported_error(decorator.offset, msg!("python.setter"));
+        }
         let name = self
             .referenced_name(decorator)
-            .unwrap_or_else(|| "….setter".to_owned());
+            .unwrap_or_else(|| "…".to_owned());
         unsupported_feature(decorator.offset, &format!("@{name}"))
     }
 }

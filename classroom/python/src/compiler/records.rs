@@ -312,6 +312,7 @@ fn initializer(offset: SourceOffset, class_name: &str, fields: Vec<Field>) -> Fu
         offset,
         params,
         keyword_only_count: 0,
+        is_variadic: false,
         decorators: Vec::new(),
         body,
     }

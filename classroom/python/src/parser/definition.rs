@@ -5,6 +5,7 @@ use crate::ast::{
     ClassDef, CompileResult, Expr, FunctionDef, ImportedName, Param, StmtKind, unsupported_feature,
 };
 use crate::lexer::Token;
+use crate::value::Val;
 
 impl Parser {
     /// Parses a function or class definition and its decorators.
@@ -62,14 +63,25 @@ impl Parser {
         self.expect_punct("(")?;
         let mut params: Vec<Param> = Vec::new();
         let mut star_position = None;
+        let mut is_variadic = false;
         self.parse_list_until(")", |parser| {
-            if parser.peek_second() == &Token::Punct(",") && parser.eat_punct("*") {
+            if star_position.is_none()
+                && parser.peek_second() == &Token::Punct(",")
+                && parser.eat_punct("*")
+            {
                 star_position = Some(params.len());
                 return Ok(());
             }
+            let is_starred = star_position.is_none() && parser.eat_punct("*");
             let name = parser.parse_parameter_name()?;
             if parser.eat_punct(":") {
                 parser.parse_expr()?;
+            }
+            if is_starred {
+                params.push((name, Some(Expr::literal(offset, Val::Tuple([].into())))));
+                star_position = Some(params.len());
+                is_variadic = true;
+                return Ok(());
             }
             let default = parser.parse_default()?;
             if star_position.is_some()
@@ -89,6 +101,7 @@ impl Parser {
             name,
             offset,
             keyword_only_count: star_position.map_or(0, |position| params.len() - position),
+            is_variadic,
             params,
             decorators,
             body,
@@ -97,7 +110,7 @@ impl Parser {
 
     pub(super) fn parse_parameter_name(&mut self) -> CompileResult<String> {
         match self.peek() {
-            Token::Punct("*") => unsupported_feature(self.offset(), "*args"),
+            Token::Punct("*") => unsupported_feature(self.offset(), "lambda *args"),
             Token::Punct("**") => unsupported_feature(self.offset(), "**kwargs"),
             Token::Punct("/") => unsupported_feature(self.offset(), "def …(…, /)"),
             _ => self.parse_identifier(),

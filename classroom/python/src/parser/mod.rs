@@ -4,6 +4,7 @@ mod atom;
 mod definition;
 mod expression;
 mod format;
+mod pattern;
 mod statement;
 
 use quorate_core::localized::LocalizedMsg;

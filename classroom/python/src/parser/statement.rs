@@ -61,7 +61,7 @@ impl Parser {
             "for" => self.parse_for()?,
             "try" => self.parse_try()?,
             "elif" | "else" => return compile_error(offset, msg!("python.no_if", word = word)),
-            "match" if self.is_block_header() => return unsupported_feature(offset, "match"),
+            "match" if self.is_block_header() => return self.parse_match(statements),
             "type" if matches!(self.peek_second(), Token::Identifier(_)) => {
                 return unsupported_feature(offset, "type … = …");
             }

@@ -154,12 +154,34 @@ impl Vm<'_> {
         args: Vec<Val>,
         keywords: &[Symbol],
     ) -> RuntimeResult<Vec<Val>> {
+        let args = self.gather_variadic(code, args, keywords)?;
         let max_positional = code.params.len() - code.keyword_only_count;
         if code.keyword_only_count > 0 && args.len() - keywords.len() > max_positional {
             let name = self.program.resolve(code.params[max_positional]);
             return Err(vm_error!(TypeError, "python.keyword_only", name = name));
         }
         self.match_arguments(code, args, keywords)
+    }
+
+    /// Replaces the positional arguments that belong to `*args` with a tuple.
+    pub(super) fn gather_variadic(
+        &self,
+        code: &CodeObject,
+        mut args: Vec<Val>,
+        keywords: &[Symbol],
+    ) -> RuntimeResult<Vec<Val>> {
+        let Some(index) = code.variadic_param else {
+            return Ok(args);
+        };
+        if keywords.contains(&code.params[index]) {
+            return Err(self.signature_error(code, args.len()));
+        }
+        let positional_count = args.len() - keywords.len();
+        if positional_count > index {
+            let rest = args.drain(index..positional_count).collect();
+            args.insert(index, self.new_tuple(rest)?);
+        }
+        Ok(args)
     }
 
     /// Returns the arguments in parameter order, with constant defaults filled in. Other defaults

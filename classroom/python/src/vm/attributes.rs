@@ -166,7 +166,7 @@ impl Vm<'_> {
                     instance.set(name, val);
                 }
             }
-            Val::Function(_) | Val::Closure(_) | Val::EnumMember(_) => {
+            Val::Function(_) | Val::Closure(_) | Val::Builtin(_) | Val::EnumMember(_) => {
                 return Err(unsupported(&format!("….{name_str} = …")));
             }
             _ => {

@@ -19,7 +19,13 @@ impl Vm<'_> {
                 max = MAX_COROUTINES as u32
             ));
         }
-        let args = self.match_arguments(self.program.code(code), args, &[]);
+        let function = self.program.code(code);
+        // A node binds the arguments before it sends them.
+        let args = match caller {
+            Caller::Client(..) => self.gather_variadic(function, args, &[]),
+            _ => Ok(args),
+        };
+        let args = args.and_then(|args| self.match_arguments(function, args, &[]));
         match args.and_then(|args| self.new_frame(code, args, &[])) {
             Ok(frame) => self.volatile.coroutines.push(Coroutine {
                 caller,

@@ -167,7 +167,10 @@ fn inspected_operands(op: Instruction, frame: &CallFrame, vm: &Vm<'_>) -> usize 
                 // A local method receives the reply list as is and can iterate over it.
                 Some(Obj::Instance(_)) => false,
                 None if matches!(receiver, Val::Str(_)) => vm.program.resolve(name) != "format",
-                _ => *receiver != Val::Node(vm.me) && !matches!(receiver, Val::Class(_)),
+                _ => {
+                    *receiver != Val::Node(vm.me)
+                        && !matches!(receiver, Val::Class(_) | Val::Builtin(_))
+                }
             };
             if reads_operands { operand_count } else { 0 }
         }

@@ -339,6 +339,25 @@ class Node:
 }
 
 #[test]
+fn variadic_method_gets_the_arguments_of_clients_and_nodes() {
+    let program = "
+import logging
+logging.basicConfig(level=logging.INFO)
+class Node:
+    def write(self, *args):
+        replies = getattr(ask(others), 'echo')(0, *args, last=5)
+        logging.getLogger().info('%s', replies)
+        logging.debug('%s', replies)
+        return next(replies), others[0].echo(1), others[0].echo(1, ())
+    def echo(self, first, *rest, last=None): return rest, last
+";
+    assert_eq!(
+        log_of_write(program),
+        ["((('x', 4), 5), ((), None), (((),), None))"]
+    );
+}
+
+#[test]
 fn random_durations_can_be_scaled_shifted_rounded_and_capped() {
     let cases = [
         ("random.randint(100, 200)", (100, 200)),

@@ -1,0 +1,85 @@
+//! Parses `match` into an assignment and an `if`. Only patterns that compare with constants are
+//! supported.
+
+use quorate_core::msg;
+
+use super::Parser;
+use crate::ast::{CompareOp, CompileResult, Expr, ExprKind, Stmt, StmtKind, unsupported_error};
+use crate::lexer::Token;
+use crate::value::Val;
+
+/// The hidden variable that holds the subject. Nested statements can share it, because no pattern is
+/// tried after a case has been entered.
+const SUBJECT: &str = "<subject>";
+
+impl Parser {
+    pub(super) fn parse_match(&mut self, statements: &mut Vec<Stmt>) -> CompileResult<()> {
+        let offset = self.offset();
+        self.advance();
+        let target = Expr::identifier(offset, SUBJECT);
+        let kind = StmtKind::Assign(vec![target], self.parse_expr_list()?);
+        statements.push(Stmt { offset, kind });
+        self.expect_punct(":")?;
+        for token in [Token::Newline, Token::Indent] {
+            if *self.peek() != token {
+                return self.expected_error("case");
+            }
+            self.advance();
+        }
+        let mut cases = Vec::new();
+        while !matches!(self.peek(), Token::Dedent | Token::Eof) {
+            self.expect_keyword("case")?;
+            cases.push((self.parse_case_condition()?, self.parse_block()?));
+        }
+        self.advance();
+        let kind = StmtKind::If(cases, Vec::new());
+        statements.push(Stmt { offset, kind });
+        Ok(())
+    }
+
+    /// Parses `a | b if guard`.
+    fn parse_case_condition(&mut self) -> CompileResult<Expr> {
+        let offset = self.offset();
+        let mut alternatives = vec![self.parse_pattern()?];
+        while self.eat_punct("|") {
+            alternatives.push(self.parse_pattern()?);
+        }
+        if self.at_punct(",") || self.at_keyword("as") {
+            return unsupported_error(offset, msg!("python.pattern"));
+        }
+        let kind = ExprKind::Or(alternatives);
+        let mut conditions = vec![Expr { offset, kind }];
+        if self.eat_keyword("if") {
+            conditions.push(self.parse_expr()?);
+        }
+        let kind = ExprKind::And(conditions);
+        Ok(Expr { offset, kind })
+    }
+
+    /// Parses a literal, a dotted name or `_`, and returns the test for it.
+    fn parse_pattern(&mut self) -> CompileResult<Expr> {
+        let offset = self.offset();
+        let unsupported = || unsupported_error(offset, msg!("python.pattern"));
+        let starts_compound = ["(", "[", "{", "*"]
+            .iter()
+            .any(|punct| self.at_punct(punct));
+        if starts_compound || self.peek_second() == &Token::Punct("(") {
+            return unsupported();
+        }
+        // The lowest precedence is that of `|`.
+        let pattern = self.parse_binary(1)?;
+        let comparison = match &pattern.kind {
+            ExprKind::Identifier(name) if name == "_" => {
+                return Ok(Expr::literal(offset, Val::Bool(true)));
+            }
+            ExprKind::Literal(Val::None | Val::Bool(_)) => CompareOp::Is,
+            ExprKind::Literal(_) | ExprKind::Negate(_) | ExprKind::Attribute(..) => {
+                CompareOp::Equal
+            }
+            _ => return unsupported(),
+        };
+        let subject = Box::new(Expr::identifier(offset, SUBJECT));
+        let kind = ExprKind::Compare(subject, vec![(comparison, pattern)]);
+        Ok(Expr { offset, kind })
+    }
+}
