@@ -1,7 +1,9 @@
 //! Read-only views of a node's VM state for display: its running coroutines.
 
+use quorate_core::ids::NodeSet;
+
 use crate::bytecode::{Instruction, Program};
-use crate::value::{Obj, Val, as_object, display_string};
+use crate::value::{Obj, Val, as_object, display_string, node_set};
 use crate::vm::{CallFrame, Coroutine, DurableState, VolatileState, WaitState};
 
 /// A method invocation that has not finished.
@@ -11,6 +13,8 @@ pub struct CoroutineView<'a> {
     /// The 1-based source line at which it is suspended.
     pub line: usize,
     pub wait: WaitState,
+    /// The method whose replies it awaits, and the nodes that have yet to reply.
+    pub awaited: Option<(&'a str, NodeSet)>,
     /// The construct in which it awaits all replies, although CPython may take them one at a time.
     pub eager_construct: Option<String>,
     /// The live local variables and their formatted values. Inner frames shadow outer ones.
@@ -72,9 +76,32 @@ fn coroutine_view<'a>(
         method: program.resolve(program.code(outer.code).name?),
         line: program.line_column(offset.0).0,
         wait: coroutine.wait,
+        awaited: awaited_call(inner, program, heap)
+            .filter(|_| coroutine.wait == WaitState::Replies),
         eager_construct: eager_construct(inner, program)
             .filter(|_| coroutine.wait == WaitState::Replies),
         locals,
+    })
+}
+
+/// Returns the incomplete call that is nearest to the top of the stack, where the operands of the
+/// blocked instruction are.
+fn awaited_call<'a>(
+    frame: &CallFrame,
+    program: &'a Program,
+    heap: &[Obj],
+) -> Option<(&'a str, NodeSet)> {
+    frame.vals.iter().rev().find_map(|val| {
+        let sequence = match as_object(heap, val)? {
+            Obj::Iterator { sequence, .. } => sequence,
+            _ => val,
+        };
+        match as_object(heap, sequence)? {
+            Obj::Replies(call) if call.pending != 0 => {
+                Some((program.resolve(call.method), node_set(call.pending)))
+            }
+            _ => None,
+        }
     })
 }
 

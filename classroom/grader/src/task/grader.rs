@@ -15,7 +15,7 @@ use quorate_sim::scenario::Scenario;
 
 use super::Task;
 use super::check::{Check, Method, RandomRuns};
-use super::report::{Bounds, CheckResult, Failure, FailureKind, Replay, Report};
+use super::report::{Bounds, CheckResult, Failure, FailureKind, Replay, Report, with_line};
 use super::scenario_checks::{run_example, run_slow_network};
 use super::trial::{self, EVENT_COST, GraderRng, Omissions, Trial, Violation};
 
@@ -78,7 +78,7 @@ pub fn check_syntax(program: &str) -> Result<(), Failure> {
             ErrorCategory::Unsupported => FailureKind::Unsupported,
             ErrorCategory::Program | ErrorCategory::Assertion => FailureKind::DoesNotCompile,
         },
-        reason: msg!("editor.runtime_error", line = line, reason = error.message),
+        reason: with_line(error.message, Some(line)),
         line: Some(line),
         replay: None,
     })

@@ -47,6 +47,7 @@ pub struct Bounds {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Failure {
     pub kind: FailureKind,
+    /// The whole explanation, which starts with the line if that is known.
     pub reason: LocalizedMsg,
     /// The source line that is responsible, if known.
     pub line: Option<u32>,
@@ -68,6 +69,14 @@ pub struct Replay {
     pub scenario: Scenario,
     /// The time of the failure.
     pub at: Micros,
+}
+
+/// Puts the line that is responsible, if known, before the reason for a failure.
+pub(super) fn with_line(reason: LocalizedMsg, line: Option<u32>) -> LocalizedMsg {
+    match line {
+        Some(line) => msg!("editor.runtime_error", line = line, reason = reason),
+        None => reason,
+    }
 }
 
 impl Report {

@@ -26,7 +26,7 @@ use quorate_view::expect::check_expectations;
 use super::check::{Property, RandomRuns};
 use super::duels::draw_duels;
 use super::giving_up::GiveUpDetector;
-use super::report::{Bounds, CheckResult, Failure, FailureKind, Replay};
+use super::report::{Bounds, CheckResult, Failure, FailureKind, Replay, with_line};
 use super::trial::{
     EVENT_COST, GraderRng, MAX_RUN_WORK_EVENTS, excess_input_cost, last_output_line,
 };
@@ -102,15 +102,17 @@ pub(super) fn run_example(
     let unmet = check_expectations(&mut run, expect).into_iter().next();
     if let Some(status) = first_new_violation(&[], &run.properties()) {
         let (world, _) = simulate(protocol, &run.scenario(), expect.until, |_| false);
-        let kind =
-            runtime_error(&world, &run.scenario()).map_or(FailureKind::Wrong, |error| error.kind);
         let line = status
             .violated_at
             .and_then(|position| run.blame_line(position));
         let at = status
             .violated_at
             .map_or(expect.until, |position| position.at);
-        return failed(kind, status.reason.clone(), line, at);
+        let reason = status.reason.clone();
+        return match runtime_error(&world, &run.scenario()) {
+            Some(error) => failed(error.kind, reason, line, at),
+            None => failed(FailureKind::Wrong, with_line(reason, line), line, at),
+        };
     }
     if let Some(reason) = unmet {
         return failed(FailureKind::Wrong, reason, None, expect.until);
@@ -170,7 +172,7 @@ pub(super) fn run_slow_network(
         let at = world.now();
         return CheckResult::Failed(Failure {
             kind: FailureKind::Wrong,
-            reason,
+            reason: with_line(reason, line),
             line,
             replay: Some(Replay { scenario, at }),
         });

@@ -3,6 +3,7 @@
 
 use quorate_core::ids::Micros;
 use quorate_core::key;
+use quorate_core::localized::MsgArg;
 use quorate_grader::task::{self, CheckResult, DEFAULT_SEED, Replay, Task};
 use quorate_protocol_api::params::ParamValue;
 use quorate_sim::delay::Delay;
@@ -143,7 +144,10 @@ fn proposer_that_gives_up_is_rejected() {
         ("wrong_false_before_proposing", "races", refused_early),
     ] {
         let result = check_submission(&task, check, submission);
-        assert_eq!(result.message().key, reason, "{submission}, {check}");
+        let message = result.message();
+        let is_reason = |arg: &MsgArg| matches!(arg, MsgArg::Message(inner) if inner.key == reason);
+        let has_reason = message.args.iter().any(|(_, arg)| is_reason(arg));
+        assert!(has_reason, "{submission}, {check}: {message:?}");
         let line = result.failure().and_then(|failure| failure.line);
         assert!(line.is_some(), "{submission}, {check}");
     }

@@ -402,8 +402,10 @@ fn incorrect_programs_get_an_explanation() {
         ("return True", "no node had called `decide`"),
         ("return False", "although it should have succeeded"),
         ("decide(key, 1000)", "which no client had proposed"),
-        ("decide(key, value)", "returned no valid result"),
+        ("decide(key, value)", "returned `None`, but a write"),
         ("sleep(40000)", "got no answer within"),
+        ("sleep(40000)", "is in a `sleep`"),
+        ("return [key]", "returned `['"),
         (
             "decide(value, value)\n        return True",
             "had already been decided",
@@ -417,6 +419,11 @@ fn incorrect_programs_get_an_explanation() {
         let (_, failure) = report.first_failure().expect("the program is wrong");
         let feedback = render(&failure.reason, Lang::En);
         assert!(feedback.contains(expected), "{body}: {feedback}");
-        assert_eq!(failure.line.map(|line| line >= 2), Some(true), "{body}");
+        let line = failure.line.filter(|line| *line >= 2).expect(body);
+        assert!(
+            feedback.starts_with(&format!("Line {line}: ")),
+            "{feedback}"
+        );
+        assert_eq!(feedback.matches("Line ").count(), 1, "{feedback}");
     }
 }

@@ -27,7 +27,7 @@ use quorate_protocol_api::{
 
 use crate::ast::{SourceOffset, Symbol};
 use crate::error::ErrorCategory;
-use crate::value::{Obj, Packet, Replies, Val, display_string, str_value};
+use crate::value::{Obj, Packet, Replies, Val, display_string, repr, str_value};
 use crate::vm::{
     Caller as RemoteCaller, DurableState, RuntimeError, Timer, Vm, VmOutput, VolatileState,
 };
@@ -81,8 +81,14 @@ fn method_for(command: Command) -> &'static str {
     }
 }
 
-/// Returns the method's arguments: the key, the command's operands and a unique request name.
-fn arguments(id: RequestId, command: Command) -> Vec<Val> {
+/// Returns the call with which a command reaches the program, such as `write('x', 4)`.
+pub fn call_text(command: Command) -> String {
+    let arguments: Vec<String> = arguments(command).iter().map(repr).collect();
+    format!("{}({})", method_for(command), arguments.join(", "))
+}
+
+/// Returns the method's arguments: the key and the command's operands.
+fn arguments(command: Command) -> Vec<Val> {
     let to_val = |n: u32| Val::Int(n.into());
     let mut arguments = match command {
         Command::Write { value, .. } => vec![to_val(value)],
@@ -99,7 +105,6 @@ fn arguments(id: RequestId, command: Command) -> Vec<Val> {
         .key()
         .map(|key| str_value(&key.letter().to_string()));
     arguments.splice(0..0, key);
-    arguments.push(str_value(&format!("{}{}", id.client.letter(), id.number)));
     arguments
 }
 
@@ -320,11 +325,11 @@ impl StepContext<'_> {
         else {
             return self.out.respond(id, Response::Failed);
         };
-        let mut args = arguments(id, command);
+        let mut args = arguments(command);
         // Only a method that requires one more argument receives the request name.
         let code = program.code(code);
-        if code.params.len() - code.defaults.len() < args.len() {
-            args.pop();
+        if code.params.len() - code.defaults.len() > args.len() {
+            args.push(str_value(&format!("{}{}", id.client.letter(), id.number)));
         }
         let payload = Packet {
             heap: Vec::new(),

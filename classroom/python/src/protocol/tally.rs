@@ -1,12 +1,12 @@
 //! The tallies of a user-written protocol: the replies to each of its calls. A program does not
 //! declare which replies it counts or how many it needs, so these tallies have no threshold.
 
-use quorate_core::ids::{MAX_NODES, NodeId, NodeSet};
+use quorate_core::ids::NodeSet;
 use quorate_protocol_api::tally::{Requirement, Subject, Tally, TallyOutcome};
 
 use super::StepContext;
 use super::inspect::CALL_PHASE;
-use crate::value::{Obj, Replies};
+use crate::value::{Obj, Replies, node_set};
 use crate::vm::{Vm, VolatileState};
 
 impl StepContext<'_> {
@@ -62,9 +62,4 @@ pub(super) fn awaited_calls(memory: &VolatileState) -> impl Iterator<Item = u32>
         Obj::Replies(replies) if replies.pending != 0 => Some(replies.call_id),
         _ => None,
     })
-}
-
-fn node_set(bits: u128) -> NodeSet {
-    let is_in = |node: &u8| bits >> node & 1 == 1;
-    (0..MAX_NODES).filter(is_in).map(NodeId).collect()
 }

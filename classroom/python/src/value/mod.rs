@@ -8,6 +8,7 @@ mod repr;
 use std::cmp::Ordering;
 use std::rc::Rc;
 
+use quorate_core::ids::{MAX_NODES, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 
@@ -16,7 +17,7 @@ use crate::builtins::BuiltinId;
 use crate::bytecode::FunctionIndex;
 use crate::class::{ClassId, ClassKind, EnumMember, Instance};
 pub(crate) use repr::{BoundedString, MAX_DISPLAY_LEN};
-pub use repr::{display_string, write_display};
+pub use repr::{display_string, repr, write_display};
 
 /// The maximum number of items in a list, dict or set, and of bytes in a string.
 pub(crate) const MAX_COLLECTION_LEN: usize = 10_000;
@@ -229,6 +230,12 @@ impl Obj {
             }
         }
     }
+}
+
+/// Converts one of the bit masks of [`Replies`].
+pub(crate) fn node_set(bits: u128) -> NodeSet {
+    let is_in = |node: &u8| bits >> node & 1 == 1;
+    (0..MAX_NODES).filter(is_in).map(NodeId).collect()
 }
 
 pub fn str_value(string: &str) -> Val {

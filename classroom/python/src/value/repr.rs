@@ -24,6 +24,13 @@ pub fn display_string(heap: &[Obj], val: &Val) -> String {
     text
 }
 
+/// Returns `repr(val)` for a value without references, truncated for display.
+pub fn repr(val: &Val) -> String {
+    let mut text = String::new();
+    write_display(&[], val, true, &mut text);
+    text
+}
+
 /// Appends `repr(val)` if `quoted` is set and `str(val)` otherwise, truncated for display.
 pub fn write_display(heap: &[Obj], val: &Val, quoted: bool, text: &mut String) {
     let mut formatter = BoundedString::new(heap, MAX_DISPLAY_LEN);

@@ -5,7 +5,7 @@ use super::run::RunOutcome;
 use super::{Caller, Coroutine, RuntimeError, Timer, Vm, VmOutput, WaitState};
 use crate::bytecode::FunctionIndex;
 use crate::error::{ErrorCategory, VmError, vm_error};
-use crate::value::{Packet, Val, str_value};
+use crate::value::{Packet, Val};
 
 /// The maximum number of coroutines on a node.
 const MAX_COROUTINES: usize = 200;
@@ -109,12 +109,13 @@ impl Vm<'_> {
         match caller {
             Caller::Startup | Caller::Node(_, 0) | Caller::Local(0) => {}
             Caller::Client(client, request) => {
-                // Clients have no heap, so a value that contains references is sent as a string.
+                // Clients have no heap, so a value that contains references is only described.
                 let val = if contains_ref(&val) {
-                    str_value(&self.display(&val))
+                    Val::Description(self.display(&val).into())
                 } else {
                     val
                 };
+                self.volatile.last_results.push((client, val.clone()));
                 self.emit_observable(VmOutput::Respond {
                     client,
                     request,

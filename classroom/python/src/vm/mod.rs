@@ -112,6 +112,7 @@ impl<'a> Vm<'a> {
         let mut heap = std::mem::take(&mut durable.heap);
         let durable_len = heap.len();
         heap.append(&mut volatile.heap);
+        volatile.last_results.clear();
         Vm {
             program,
             me,

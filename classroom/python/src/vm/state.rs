@@ -55,6 +55,8 @@ pub struct VolatileState {
     pub last_printed: Option<Rc<str>>,
     /// The source position of the last client response, `decide` or `lead`, for display.
     pub last_output_offset: Option<SourceOffset>,
+    /// What the last input returned to each client that it answered, for display.
+    pub last_results: Vec<(u8, Val)>,
 }
 
 impl VolatileState {

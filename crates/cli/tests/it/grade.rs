@@ -72,7 +72,9 @@ fn table_lists_every_failure_if_the_first_has_no_replay() {
     let directory = directory_with(&[("ann.py", &program)]);
     grade(&directory, &["durability", ".", "--seeds", "1"])
         .stdout(contains("computes too much"))
-        .stdout(contains("FAILED: Crashes and restarts: Stale read"));
+        .stdout(contains(
+            "FAILED: Crashes and restarts: Line 11: Stale read",
+        ));
 }
 
 #[test]

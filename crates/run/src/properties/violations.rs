@@ -254,7 +254,11 @@ pub fn describe_anomaly(violation: &ConsistencyViolation) -> LocalizedMsg {
             other_client = other.id.client,
             value = label(value)
         ),
-        Anomaly::NoValidOrder => msg!("anomaly.no_order", client = client),
+        Anomaly::NoValidOrder => msg!(
+            "anomaly.no_order",
+            client = client,
+            command = violation.operation.command.to_spelled_out_arg()
+        ),
     }
 }
 
@@ -305,7 +309,7 @@ mod tests {
             ),
             (
                 Anomaly::NoValidOrder,
-                "No order of the operations explains the response to B.",
+                "No order of the operations explains the response that B got to “read x”.",
             ),
         ] {
             let violation = ConsistencyViolation {

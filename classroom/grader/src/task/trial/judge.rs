@@ -1,10 +1,11 @@
 //! Checks the safety properties of a run as it happens.
 
-use quorate_check::consistency::{Consistency, ConsistencyMonitor};
+use quorate_check::consistency::{Anomaly, Consistency, ConsistencyMonitor};
 use quorate_check::monitor::{Monitor, MonitorEvent};
 use quorate_core::ids::{ClientId, MAX_CLIENTS, Micros, NodeId};
 use quorate_core::msg;
 use quorate_protocol_api::{PropertyId, Protocol, ProtocolEvent};
+use quorate_python::value::Val;
 use quorate_run::properties::violations::{
     describe_anomaly, describe_invariant_violation, describe_violation,
 };
@@ -13,6 +14,7 @@ use super::Violation;
 use super::cluster::{Cluster, Observation, last_output_line};
 use super::consensus::Consensus;
 use super::election::Election;
+use super::request_log::RequestLog;
 use crate::task::FailureKind;
 use crate::task::check::{Property, RandomRuns};
 use crate::task::giving_up::GiveUpDetector;
@@ -25,6 +27,7 @@ pub(super) struct Leader {
 
 pub(super) struct Judge {
     history: Option<ConsistencyMonitor>,
+    requests: RequestLog,
     monitor: Monitor,
     checks_agreement: bool,
     checks_one_leader: bool,
@@ -35,6 +38,8 @@ pub(super) struct Judge {
     pub latest_leader: Option<Leader>,
     /// The source line of the last response to each client.
     answer_lines: [Option<u32>; MAX_CLIENTS as usize],
+    /// What the program has returned for each client's latest request.
+    results: [Option<Val>; MAX_CLIENTS as usize],
 }
 
 impl Judge {
@@ -43,6 +48,7 @@ impl Judge {
             history: check
                 .has(Property::Linearizable)
                 .then(ConsistencyMonitor::default),
+            requests: RequestLog::default(),
             monitor: Monitor::default(),
             checks_agreement: check.has(Property::Agreement),
             checks_one_leader: check.has(Property::ElectionSafety) || check.has(Property::Election),
@@ -55,6 +61,7 @@ impl Judge {
                 .then(GiveUpDetector::default),
             latest_leader: None,
             answer_lines: Default::default(),
+            results: Default::default(),
         }
     }
 
@@ -64,6 +71,10 @@ impl Judge {
 
     pub fn answer_line(&self, client: ClientId) -> Option<u32> {
         self.answer_lines[client.index()]
+    }
+
+    pub fn result(&self, client: ClientId) -> Option<&Val> {
+        self.results[client.index()].as_ref()
     }
 
     /// Judges one observation. `last_fault_or_delay_at` is the time of the last fault or delayed message.
@@ -77,7 +88,11 @@ impl Judge {
             Observation::Event(node, event) => self.on_event(cluster, node, event)?,
             Observation::Answered(node, client, _) => {
                 self.answer_lines[client.index()] = last_output_line(&cluster.world, node);
+                let mut results = cluster.volatile(node).memory.last_results.iter();
+                let result = results.find(|(recipient, _)| *recipient == client.0);
+                self.results[client.index()] = result.map(|(_, val)| val.clone());
             }
+            Observation::Invoked(id, _) => self.results[id.client.index()] = None,
             _ => {}
         }
         let line = || match observation {
@@ -89,13 +104,17 @@ impl Judge {
         };
         if let Some(history) = &mut self.history {
             match observation {
-                Observation::Invoked(id, command) => history.on_invoke(id, command),
+                Observation::Invoked(id, command) => {
+                    history.on_invoke(id, command);
+                    self.requests.on_invoke(id, command);
+                }
                 Observation::Completed(id, response) => {
                     history.on_response(id, response, cluster.world.steps(), cluster.now());
+                    self.requests.on_response(id, response);
                 }
                 _ => {}
             }
-            judge_history(history, line)?;
+            judge_history(history, &self.requests, line)?;
         }
         if let Some(consensus) = &mut self.consensus {
             let verdict = consensus.observe(&cluster.world.protocol, observation);
@@ -134,6 +153,7 @@ impl Judge {
             let kind = FailureKind::of_runtime_error(error.category);
             return Err(Violation {
                 kind,
+                names_line: true,
                 ..Violation::new(describe_invariant_violation(&violation), Some(line))
             });
         }
@@ -164,10 +184,18 @@ impl Judge {
 /// Accepts only a history that is known to be linearizable. `line` locates the latest response.
 fn judge_history(
     history: &ConsistencyMonitor,
+    requests: &RequestLog,
     line: impl FnOnce() -> Option<u32>,
 ) -> Result<(), Violation> {
     match history.violation() {
-        Some(violation) => Err(Violation::new(describe_anomaly(violation), line())),
+        Some(violation) => {
+            let mut reason = describe_anomaly(violation);
+            // Every other anomaly names the requests that conflict.
+            if matches!(violation.anomaly, Anomaly::NoValidOrder) {
+                reason = requests.explain(reason, violation.key);
+            }
+            Err(Violation::new(reason, line()))
+        }
         None if history.verdict() == Consistency::Consistent => Ok(()),
         None => Err(Violation::new(msg!("grader.history_undecided"), None)),
     }
@@ -215,7 +243,8 @@ mod tests {
         record(&mut history, &swaps);
         record(&mut history, &[(Command::Read { key }, done(Some(1)))]);
         assert_eq!(history.verdict(), Consistency::Unknown);
-        let reason = judge_history(&history, || None).map_err(|violation| violation.reason.key);
+        let reason = judge_history(&history, &RequestLog::default(), || None)
+            .map_err(|violation| violation.reason.key);
         assert_eq!(reason, Err(key!("grader.history_undecided")));
     }
 }

@@ -14,6 +14,7 @@ mod election;
 mod faults;
 mod interference;
 mod judge;
+mod request_log;
 mod rng;
 
 use quorate_core::ids::{MAX_CLIENTS, Micros};
@@ -30,7 +31,7 @@ pub(super) use self::commands::MAX_VALUE;
 pub(super) use self::driver::MAX_RUN_WORK_EVENTS;
 pub(super) use self::rng::GraderRng;
 use super::check::{NetworkModel, RandomRuns};
-use super::report::{Failure, FailureKind, Replay};
+use super::report::{Failure, FailureKind, Replay, with_line};
 
 /// The range of ordinary message delays. It stays clear of the documented 50 ms, so that a round
 /// trip never ties with a timeout of 100 ms.
@@ -94,6 +95,8 @@ pub(super) struct Violation {
     pub kind: FailureKind,
     pub reason: LocalizedMsg,
     pub line: Option<u32>,
+    /// The reason already starts with the line, as that of a runtime error does.
+    pub names_line: bool,
     /// The run failed to make progress, which a check may tolerate in a share of its runs.
     pub is_stall: bool,
 }
@@ -104,6 +107,7 @@ impl Violation {
             kind: FailureKind::Wrong,
             reason,
             line,
+            names_line: false,
             is_stall: false,
         }
     }
@@ -118,7 +122,7 @@ impl Violation {
     pub fn into_failure(self, replay: Replay) -> Failure {
         Failure {
             kind: self.kind,
-            reason: self.reason,
+            reason: with_line(self.reason, self.line.filter(|_| !self.names_line)),
             line: self.line,
             replay: Some(replay),
         }

@@ -1,8 +1,11 @@
 //! Handles the results of requests, and checks that they arrive in time.
 
-use quorate_core::ids::{ClientId, Micros};
+use quorate_core::ids::{ClientId, Micros, NodeSet};
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Response};
+use quorate_python::introspect::CoroutineView;
+use quorate_python::value::{Val, repr};
 
 use super::{Clients, Pending};
 use crate::task::FailureKind;
@@ -80,7 +83,8 @@ impl Clients<'_> {
                 "grader.no_result",
                 client = client,
                 command = command,
-                node = node
+                node = node,
+                cause = describe_result(request.command, judge.result(client))
             )
         };
         // Bad luck cannot explain the failure of a lone proposer, so no pass rate excuses it.
@@ -105,6 +109,7 @@ impl Clients<'_> {
         };
         let waiting = cluster.waiting_request(request.client);
         let line = waiting.as_ref().map(|waiting| waiting.line as u32);
+        let cause = describe_wait(waiting.as_ref(), request.nodes_down);
         if let Some(construct) = waiting.and_then(|waiting| waiting.eager_construct) {
             let reason = msg!("python.unsupported", word = construct);
             return Err(Violation {
@@ -117,7 +122,8 @@ impl Clients<'_> {
             client = request.client,
             command = request.command.to_spelled_out_arg(),
             node = request.node,
-            time = now.saturating_sub(request.sent_at)
+            time = now.saturating_sub(request.sent_at),
+            cause = cause
         );
         Err(Violation::stall(reason, line))
     }
@@ -132,6 +138,35 @@ impl Clients<'_> {
             }
             _ => Ok(()),
         }
+    }
+}
+
+/// Says what the program has returned for `command`, and what it should have.
+fn describe_result(command: Command, result: Option<&Val>) -> LocalizedMsg {
+    match (command, result.map(repr)) {
+        (_, None) => msg!("grader.no_result.timeout"),
+        (Command::Read { .. }, Some(value)) => msg!("grader.no_result.read", value = value),
+        (Command::CompareAndSwap { .. }, Some(value)) => {
+            msg!("grader.no_result.swap", value = value)
+        }
+        (_, Some(value)) => msg!("grader.no_result.write", value = value),
+    }
+}
+
+/// Says what the method that handles a request is waiting for.
+fn describe_wait(waiting: Option<&CoroutineView<'_>>, nodes_down: NodeSet) -> LocalizedMsg {
+    let Some(waiting) = waiting else {
+        return msg!("grader.no_answer.idle");
+    };
+    let Some((method, nodes)) = waiting.awaited else {
+        return msg!("grader.no_answer.sleeps");
+    };
+    let cause = msg!("grader.no_answer.waits", nodes = nodes, method = method);
+    let down = nodes.intersection(nodes_down);
+    if down.is_empty() {
+        cause
+    } else {
+        msg!("grader.no_answer.down", cause = cause, nodes = down)
     }
 }
 
