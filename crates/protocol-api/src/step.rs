@@ -131,6 +131,8 @@ pub enum ProtocolEvent {
     Abandoned { slot: Slot, log_command: LogCommand },
     /// The node stopped waiting for a quorum and failed the request, which can no longer take effect.
     GaveUp { log_command: LogCommand },
+    /// The node's durable state has begun to violate an invariant, although no slot has changed.
+    InvariantViolated,
     /// Input for the checkers alone. It does not appear on the timeline.
     Fact(Fact),
 }

@@ -135,6 +135,7 @@ pub(crate) fn timeline_marker(
             | ProtocolEvent::Truncated { .. }
             | ProtocolEvent::Reverted { .. }
             | ProtocolEvent::VotersCommitted { .. }
+            | ProtocolEvent::InvariantViolated
             | ProtocolEvent::Fact(_),
         ) => return None,
         MarkerEvent::Invoked(id, command) => (

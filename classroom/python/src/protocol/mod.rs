@@ -364,9 +364,7 @@ impl StepContext<'_> {
         self.state.volatile.memory = memory;
         self.report_calls(earlier_calls, &calls);
         if was_error_free && self.state.durable.error.is_some() {
-            // The property monitor inspects durable state only after a storage event. Emit one that
-            // changes nothing, so that the monitor finds the recorded error.
-            self.out.emit(ProtocolEvent::Compacted { below: 0 });
+            self.out.emit(ProtocolEvent::InvariantViolated);
         }
         for effect in effects {
             self.apply_effect(effect);
@@ -455,7 +453,7 @@ impl StepContext<'_> {
             ),
             category: ErrorCategory::Program,
         });
-        self.out.emit(ProtocolEvent::Compacted { below: 0 });
+        self.out.emit(ProtocolEvent::InvariantViolated);
     }
 
     /// Reports a decision. The agreement property requires all decisions on the same subject to be

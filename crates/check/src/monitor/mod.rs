@@ -115,6 +115,9 @@ impl Monitor {
                     self.rescan_durable_state(world, node);
                     self.check_invariants(world, node);
                 }
+                MonitorEvent::Protocol(node, ProtocolEvent::InvariantViolated) => {
+                    self.check_invariants(world, node);
+                }
                 MonitorEvent::Protocol(node, ProtocolEvent::SnapshotInstalled { .. }) => {
                     self.rescan_durable_state(world, node);
                     self.check_invariants(world, node);
