@@ -3,14 +3,13 @@
 
 use quorate_core::ids::Micros;
 use quorate_core::key;
-use quorate_core::localized::MsgArg;
 use quorate_grader::task::{self, CheckResult, DEFAULT_SEED, Replay, Task};
 use quorate_protocol_api::params::ParamValue;
 use quorate_sim::delay::Delay;
 use quorate_sim::scenario::Scenario;
 use quorate_test_support::{par_map, read_repo_file};
 
-use crate::tasks::{check_submission, load_task, read_submission};
+use crate::tasks::{check_submission, load_task, read_submission, reason_after_line};
 
 /// Returns the reference solution with this pause before retry number `attempt`, counted from 1.
 fn solution_with_pause(task: &Task, pause: &str) -> String {
@@ -55,6 +54,7 @@ fn pause_that_ends_up_fixed_is_rejected_with_a_run_that_livelocks() {
         "min(100 * self.id * attempt, 1000)",
         "100 + 100 * (attempt % 2)",
         "random(50, 500) if attempt < 4 else 200",
+        "100 + int(random.random()) * 500",
     ];
     par_map(pauses, |pause| {
         let task = load_task("randomized-backoff");
@@ -144,10 +144,11 @@ fn proposer_that_gives_up_is_rejected() {
         ("wrong_false_before_proposing", "races", refused_early),
     ] {
         let result = check_submission(&task, check, submission);
-        let message = result.message();
-        let is_reason = |arg: &MsgArg| matches!(arg, MsgArg::Message(inner) if inner.key == reason);
-        let has_reason = message.args.iter().any(|(_, arg)| is_reason(arg));
-        assert!(has_reason, "{submission}, {check}: {message:?}");
+        assert_eq!(
+            reason_after_line(&result),
+            Some(reason),
+            "{submission}, {check}"
+        );
         let line = result.failure().and_then(|failure| failure.line);
         assert!(line.is_some(), "{submission}, {check}");
     }

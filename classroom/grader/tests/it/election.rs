@@ -2,7 +2,7 @@
 
 use quorate_core::key;
 
-use crate::tasks::{check_submission, load_task};
+use crate::tasks::{check_submission, load_task, reason_after_line};
 
 #[test]
 fn leader_that_resumes_its_term_without_a_majority_is_rejected() {
@@ -13,7 +13,7 @@ fn leader_that_resumes_its_term_without_a_majority_is_rejected() {
         ("wrong_resumes_without_lead", key!("grader.resumed_alone")),
     ] {
         let result = check_submission(&task, "restarts", submission);
-        assert_eq!(result.message().key, reason, "{submission}");
+        assert_eq!(reason_after_line(&result), Some(reason), "{submission}");
     }
 }
 

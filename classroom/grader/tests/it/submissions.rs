@@ -1,4 +1,4 @@
-//! Grades the labelled programs in `tests/fixtures/submissions/<task id>/{right,wrong}_*.py`.
+//! Grades the labelled programs in `tests/fixtures/submissions/<task id>/{right,wrong,hostile}_*.py`.
 
 use std::path::PathBuf;
 
@@ -6,7 +6,7 @@ use quorate_core::i18n::{Lang, render};
 use quorate_grader::task::{CheckVerdict, DEFAULT_SEED, Seeds, Task};
 use quorate_test_support::{list_repo_dir, par_map, repo_path, tier};
 
-use crate::tasks::load_tasks;
+use crate::tasks::{load_task, load_tasks, read_submission};
 
 /// Calls `find_mismatch` with each program that has this label, for the tasks that `select` accepts.
 fn assert_no_mismatch(
@@ -22,7 +22,10 @@ fn assert_no_mismatch(
             let name = path.file_name().expect("the path names a file");
             let name = name.to_string_lossy();
             let (found, _) = name.split_once('_').unwrap_or_default();
-            assert!(["right", "wrong"].contains(&found), "{name} has no label");
+            assert!(
+                ["right", "wrong", "hostile"].contains(&found),
+                "{name} has no label"
+            );
             if found == label {
                 submissions.push((task, path));
             }
@@ -97,6 +100,98 @@ fn verdict_follows_the_semantics_of_cpython() {
         let report = task.grade_until_failure(&program, DEFAULT_SEED);
         assert_eq!(report.verdict(), verdict, "{name}");
     }
+}
+
+/// Each of these once failed its first check, or was unsupported.
+#[test]
+fn right_submissions_in_varied_styles_pass_their_first_check() {
+    for (task_id, names) in [
+        (
+            "majority-quorums",
+            &["islice", "lambda", "prints_replies"][..],
+        ),
+        ("versioned-values", &["attrgetter", "star_args", "str"]),
+        ("paxos", &["match", "update"]),
+        (
+            "randomized-backoff",
+            &["capped_delay", "count", "logs_delay"],
+        ),
+    ] {
+        let task = load_task(task_id);
+        for name in names {
+            let program = read_submission(&task, &format!("right_{name}"));
+            let result = task.run_check(0, &program, DEFAULT_SEED);
+            assert_eq!(result.failure(), None, "{name}");
+        }
+    }
+}
+
+#[test]
+fn feedback_names_the_line_and_the_cause() {
+    for (task_id, name, expected) in [
+        (
+            "durability",
+            "hostile_nested_fstrings",
+            "Line 4: This is nested too deeply.",
+        ),
+        (
+            "durability",
+            "hostile_shared_tuples",
+            "This node uses too much memory.",
+        ),
+        (
+            "durability",
+            "hostile_string_comparison",
+            "Line 8: This code does too much work",
+        ),
+        (
+            "versioned-values",
+            "wrong_generator_twice",
+            "Line 19: Index 0 is out of range.",
+        ),
+        (
+            "majority-quorums",
+            "wrong_unclear_result",
+            "returned `'OK'`, but a write that succeeds returns `True`.",
+        ),
+        (
+            "majority-quorums",
+            "wrong_unclear_wait",
+            "is waiting for node 3 to reply to `get`.",
+        ),
+        (
+            "fencing-tokens",
+            "wrong_unclear_history",
+            "The latest requests for",
+        ),
+    ] {
+        let task = load_task(task_id);
+        let report = task.grade_until_failure(&read_submission(&task, name), DEFAULT_SEED);
+        let (_, failure) = report.first_failure().expect(name);
+        let feedback = render(&failure.reason, Lang::En);
+        println!("{feedback}\n{}", render(&failure.reason, Lang::Zh));
+        assert!(feedback.starts_with("Line "), "{name}: {feedback}");
+        assert!(feedback.contains(expected), "{name}: {feedback}");
+    }
+}
+
+#[test]
+fn feedback_says_that_an_awaited_node_was_down() {
+    let task = load_task("majority-quorums");
+    let report = task.grade(
+        &task.solution.replace("majority", "len(nodes)"),
+        Seeds::only(DEFAULT_SEED),
+    );
+    let results = report.results.iter();
+    let feedback: Vec<String> = results
+        .map(|result| render(&result.message(), Lang::En))
+        .collect();
+    assert!(
+        feedback
+            .iter()
+            .any(|text| text.ends_with(" down during the request.")),
+        "{feedback:#?}"
+    );
 }
 
 #[test]

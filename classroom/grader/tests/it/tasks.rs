@@ -1,8 +1,8 @@
 //! Tests of the programming tasks: reference solutions pass, and incorrect programs get their documented
 //! verdicts.
 
-use quorate_core::i18n::{Lang, render};
-use quorate_core::localized::LocalizedMsg;
+use quorate_core::i18n::{Lang, TextKey, render};
+use quorate_core::localized::{LocalizedMsg, MsgArg};
 use quorate_grader::mutation::mutants;
 use quorate_grader::task::{self, CheckResult, CheckVerdict, DEFAULT_SEED, Report, Seeds, Task};
 use quorate_sim::scenario::assertions::PropertyStatus;
@@ -46,6 +46,15 @@ pub(crate) fn check_submission(task: &Task, check_id: &str, submission: &str) ->
     let index = task.checks.iter().position(|check| check.id == check_id);
     let index = index.expect("the task has the check");
     task.run_check(index, &read_submission(task, submission), DEFAULT_SEED)
+}
+
+/// Returns the key of the message that follows "Line 3: " in a failure.
+pub(crate) fn reason_after_line(result: &CheckResult) -> Option<TextKey> {
+    let mut args = result.failure()?.reason.args.iter();
+    args.find_map(|(_, arg)| match arg {
+        MsgArg::Message(reason) => Some(reason.key),
+        _ => None,
+    })
 }
 
 fn assert_verified(tasks: impl IntoIterator<Item = (String, Task)>) {
