@@ -8,6 +8,9 @@ use quorate_protocol_api::{AttemptTimeout, Protocol as _};
 
 use crate::Run;
 
+/// The delay of the fast network on which a simulation shows whether slowness is the cause of a failure.
+pub(crate) const FAST_DELAY: Micros = Micros::from_millis(1);
+
 impl Run {
     /// Returns [`Exemption::SlowNetwork`] if the timeouts are too short for a link that is in use.
     pub(crate) fn timing_exemption(&self) -> Option<Exemption> {
@@ -26,7 +29,8 @@ impl Run {
         self.timing_exemption_at(delay).is_some()
     }
 
-    fn timing_exemption_at(&self, delay: Micros) -> Option<Exemption> {
+    /// Returns [`Exemption::SlowNetwork`] if the timeouts are too short for messages that take `delay`.
+    pub(crate) fn timing_exemption_at(&self, delay: Micros) -> Option<Exemption> {
         let attempt = self.protocol.capabilities().attempt?;
         let duration = Micros(2 * u64::from(attempt.round_trips) * delay.0);
         let timeout = match attempt.timeout {

@@ -46,6 +46,8 @@ pub struct Run {
     pub(crate) first_stage_memo: RequestMemo<Diagnosis>,
     /// Whether each overdue request would hang even if its client reached every node.
     pub(crate) client_links_memo: RequestMemo<bool>,
+    /// Whether it would hang even if the network were fast as well.
+    pub(crate) fast_network_memo: RequestMemo<bool>,
     /// The table of message labels, with a generation number that changes whenever the table is
     /// cleared. Each message caches the index of its label and the generation for which that index
     /// is valid.
@@ -72,6 +74,7 @@ impl Run {
             info: OnceCell::new(),
             first_stage_memo: RequestMemo::default(),
             client_links_memo: RequestMemo::default(),
+            fast_network_memo: RequestMemo::default(),
             labels: RefCell::new((1, Vec::new())),
         }
     }

@@ -387,10 +387,34 @@ fn read_of_a_register_is_excused_if_its_round_trip_is_too_slow() {
     }
 }
 
+fn slow_link(a: u8, b: u8, percent: u32) -> Value {
+    json!({"degrade": {"a": {"node": a}, "b": {"node": b}, "settings": {"slow_percent": percent}}})
+}
+
+#[test]
+fn slow_network_does_not_excuse_a_request_that_would_hang_on_a_fast_one() {
+    let waits_for_dead_node = case("py-waitall-slow-link");
+    let mut slow_everywhere = waits_for_dead_node.clone();
+    slow_everywhere["plan"].as_array_mut().unwrap().remove(1);
+    slow_everywhere["network"] = json!({"delay": {"fixed": "600ms"}});
+    for scenario in [waits_for_dead_node, slow_everywhere] {
+        assert_verdict(&termination(&scenario, 200_000), "violated", &[]);
+    }
+}
+
+#[test]
+fn slow_link_excuses_a_bare_quorum_although_a_restart_would_help() {
+    let mut scenario = cluster("raft");
+    insert(&mut scenario, 0, json!({"kill": 3}));
+    insert(&mut scenario, 0, slow_link(1, 2, 4_000));
+    insert(&mut scenario, 100, write("A", 1));
+    let verdict = termination(&scenario, 1_300_000);
+    assert_verdict(&verdict, "not_guaranteed", &[SLOW_NETWORK]);
+}
+
 /// The shortest election timeout is one second.
 #[test]
 fn only_a_delay_that_outlasts_the_timeout_is_an_excuse() {
-    let slow_link = |a: u8, b: u8| json!({"degrade": {"a": {"node": a}, "b": {"node": b}, "settings": {"slow_percent": 200}}});
     let mut scenario = split_vote();
     scenario["network"]["delay"] = json!({"fixed": "450ms"});
     assert_verdict(&termination(&scenario, 80_000), "violated", &[]);
@@ -404,7 +428,7 @@ fn only_a_delay_that_outlasts_the_timeout_is_an_excuse() {
     let verdict = termination(&fast_clock, 80_000);
     assert_verdict(&verdict, "not_guaranteed", &[SLOW_NETWORK]);
 
-    insert(&mut scenario, 0, slow_link(1, 3));
+    insert(&mut scenario, 0, slow_link(1, 3, 200));
     let verdict = termination(&scenario, 80_000);
     assert_verdict(&verdict, "not_guaranteed", &[SLOW_NETWORK]);
 

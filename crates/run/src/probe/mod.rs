@@ -15,10 +15,10 @@
 //! unavailable.
 
 mod candidates;
-mod client_links;
 pub(crate) mod connectivity;
 mod diagnosis;
 mod first_stage;
+mod overdue;
 mod probed_request;
 mod remedy;
 mod rollout;

@@ -98,7 +98,8 @@ impl Run {
         let command = request.command;
         let reason = msg!("property.overdue", command = command, duration = timeout);
         let exemption = self.exemption_of_overdue(request.id);
-        self.missed_deadline(reason, deadline, exemption)
+        let timing_exemption = || self.timing_exemption_of_overdue(request.id);
+        self.missed_deadline(reason, deadline, exemption, timing_exemption)
     }
 
     /// Checks that the replicas agree within a deadline after the last write or fault. The deadline
@@ -123,7 +124,7 @@ impl Run {
         } else {
             Some(Exemption::Unrepaired)
         };
-        self.missed_deadline(reason, deadline, exemption)
+        self.missed_deadline(reason, deadline, exemption, || self.timing_exemption())
     }
 
     /// Returns when a write was last answered or decided, or when the network settled if that is later.
@@ -166,13 +167,14 @@ impl Run {
     }
 
     /// Judges a liveness deadline that passed at `at`. Even without an exemption, it proves nothing if
-    /// messages can be delayed for any time: in manual mode, or by random losses. Nor does it if the
-    /// timeouts are too short for the network.
+    /// messages can be delayed for any time: in manual mode, or by random losses. Nor does it if
+    /// `timing_exemption` blames timeouts that are too short for the network.
     pub(super) fn missed_deadline(
         &self,
         reason: LocalizedMsg,
         at: Micros,
         exemption: Option<Exemption>,
+        timing_exemption: impl FnOnce() -> Option<Exemption>,
     ) -> Verdict {
         let network = &self.cursor.world.network;
         let exemption = (self.is_manual().then_some(Exemption::ManualMode))
@@ -182,7 +184,7 @@ impl Run {
                     .loses_messages_at_random()
                     .then_some(Exemption::RandomLoss)
             })
-            .or_else(|| self.timing_exemption());
+            .or_else(timing_exemption);
         let position = Some(RunPosition { step: 0, at });
         let evaluation = match exemption {
             None => (PropertyStatus::Violated, reason, position),

@@ -56,7 +56,7 @@ impl Run {
         let deadline = quiet_since.saturating_add(self.liveness_timeout());
         if deadline <= self.cursor.at {
             let exemption = self.cursor.conditions().convergence_exemption();
-            self.missed_deadline(reason, deadline, exemption)
+            self.missed_deadline(reason, deadline, exemption, || self.timing_exemption())
         } else {
             Verdict::new(PropertyStatus::Pending, reason)
         }

@@ -8,7 +8,7 @@ mod link_set;
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 
 use crate::action::{LinkOverride, MessageKey};
-use crate::delay::MAX_DELAY;
+use crate::delay::{Delay, MAX_DELAY};
 use crate::fault_state::DegradedLink;
 use crate::rng::{KeyedRng, RngPurpose};
 use crate::scenario::NetworkSettings;
@@ -284,6 +284,15 @@ impl Network {
     pub fn heal(&mut self) {
         self.cut.clear();
         self.overrides.clear();
+    }
+
+    /// Gives every later message the same delay, on every link. Cuts and losses stay.
+    pub fn set_fixed_delay(&mut self, delay: Micros) {
+        self.settings.delay = Delay::Fixed(delay);
+        self.overrides.retain_mut(|(_, _, settings)| {
+            settings.slow_percent = None;
+            *settings != LinkOverride::default()
+        });
     }
 
     pub fn is_healthy(&self) -> bool {

@@ -1,7 +1,7 @@
-//! Finds out whether a node that a client cannot reach is the reason why its request is overdue.
+//! Finds out whether an unreachable node or a slow network is the reason why a request is overdue.
 //!
-//! The client may need that node, for example because it is the leader. Only the protocol knows, so this
-//! simulates the request on a copy of the world in which the client's links are healed.
+//! The client may need that node, for example because it is the leader, and a slow link may not matter at
+//! all. Only the protocol knows, so this simulates the request on a copy of the world without the obstacle.
 
 use quorate_check::progress::Exemption;
 use quorate_core::ids::{Endpoint, NodeSet};
@@ -11,7 +11,8 @@ use quorate_sim::observer::NoopObserver;
 
 use super::candidates::heal;
 use super::first_stage::MAX_FIRST_STAGE_WORK;
-use crate::Run;
+use crate::timing::FAST_DELAY;
+use crate::{Cursor, Run};
 
 impl Run {
     /// Returns why an overdue request is owed no response. An unreachable node is no excuse if reaching it
@@ -20,17 +21,34 @@ impl Run {
         let exemption = self.cursor.exemption_of(id.client)?;
         let hangs_anyway = || {
             let key = self.probe_key_for(Some(id));
-            self.client_links_memo
-                .get_or_simulate(key, || self.hangs_with_healed_client(id))
+            self.client_links_memo.get_or_simulate(key, || {
+                self.hangs_with_healed_client(self.cursor.clone(), id)
+            })
         };
         let is_refuted = matches!(exemption, Exemption::Unreachable(_)) && hangs_anyway();
         (!is_refuted).then_some(exemption)
     }
 
+    /// Returns the exemption that a slow network gives an overdue request. There is none if the request
+    /// would stay unanswered on a fast network with the same nodes down.
+    pub(crate) fn timing_exemption_of_overdue(&self, id: RequestId) -> Option<Exemption> {
+        let exemption = self.timing_exemption()?;
+        let hangs_on_fast_network = || {
+            let mut cursor = self.cursor.clone();
+            cursor.world.network.set_fixed_delay(FAST_DELAY);
+            self.hangs_with_healed_client(cursor, id)
+        };
+        let key = self.probe_key_for(Some(id));
+        let is_refuted = self.timing_exemption_at(FAST_DELAY).is_none()
+            && self
+                .fast_network_memo
+                .get_or_simulate(key, hangs_on_fast_network);
+        (!is_refuted).then_some(exemption)
+    }
+
     /// Returns whether the request would be owed a response if its client's links were healed, and would
     /// still miss its deadline. Returns `false` if it takes too many events to find out.
-    fn hangs_with_healed_client(&self, id: RequestId) -> bool {
-        let mut cursor = self.cursor.clone();
+    fn hangs_with_healed_client(&self, mut cursor: Cursor, id: RequestId) -> bool {
         let size = self.protocol.size();
         cursor.world.advance_to(cursor.at);
         cursor.world.stop_workload();
