@@ -445,11 +445,33 @@ fn slow_network_makes_no_node_critical() {
     for scenario in [raft, multi_paxos] {
         for until_ms in [241_650, 251_700] {
             let report = run(&scenario, until_ms);
-            assert_eq!(report["verdict"]["detail"], Value::Null, "{scenario}");
+            // Four of five nodes are up, so the advice may only say that one more can fail.
+            let is_silent = report["verdict"]["detail"].is_null();
+            assert!(
+                is_silent || report["advice"]["tolerated_failures"] == 1,
+                "{scenario}"
+            );
             assert_eq!(report["advice"]["critical"], json!([]));
             assert_eq!(report["advice"]["slow_network"], true);
         }
     }
+}
+
+#[test]
+fn slow_network_keeps_the_advice_that_does_not_depend_on_it() {
+    let advice = |scenario: &Value| {
+        let advice = run(scenario, 5_000)["advice"].take();
+        assert_eq!(advice["slow_network"], true, "{scenario}");
+        advice
+    };
+    let slow_links = parse_json(&read(repo_path("static/scenarios/vote-slow-links.json")));
+    assert_eq!(advice(&slow_links)["tolerated_failures"], 1);
+
+    let mut log_normal = case("peer-lognormal");
+    assert_eq!(advice(&log_normal)["tolerated_failures"], 2);
+    insert(&mut log_normal, 2_000, json!({"kill": 4}));
+    insert(&mut log_normal, 2_000, json!({"kill": 5}));
+    assert_eq!(advice(&log_normal)["critical"], json!([1, 2, 3]));
 }
 
 #[test]

@@ -17,7 +17,8 @@ pub struct Diagnosis {
     /// There is no result: the protocol accepts no writes, the run has ended, or requests go unanswered
     /// without a fault to blame.
     pub not_applicable: bool,
-    /// The timeouts are too short for the network, so it is unknown which failures the cluster tolerates.
+    /// The timeouts are too short for the network. It is then unknown which failures the cluster tolerates,
+    /// unless every what-if that fails does so on a fast network too.
     pub slow_network: bool,
     /// The cluster answers no requests, and either owes no progress or needs a repair.
     pub blocked: bool,

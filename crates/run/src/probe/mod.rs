@@ -223,12 +223,35 @@ impl Probe {
         {
             return Ok(Diagnosis::not_applicable());
         }
-        if self.is_only_slow {
-            return Ok(Diagnosis {
-                slow_network: true,
-                ..Diagnosis::not_applicable()
-            });
+        let mut diagnosis = self.simulate_what_ifs()?;
+        if self.has_slow_links && self.has_failed_by_slowness()? {
+            if self.is_only_slow {
+                diagnosis = Diagnosis::not_applicable();
+            }
+            diagnosis.tolerated_failures = 0;
+            diagnosis.any_node_suffices = false;
+            diagnosis.critical = NodeSet::EMPTY;
         }
+        diagnosis.slow_network = self.has_slow_links;
+        Ok(diagnosis)
+    }
+
+    /// Returns whether a what-if has failed that succeeds on a fast network. It may only have been
+    /// unlucky, so it says nothing about the nodes that it crashes.
+    fn has_failed_by_slowness(&mut self) -> Result<bool, OutOfBudget> {
+        for (what_if, is_answered) in self.results.clone() {
+            let on_fast_network = WhatIf {
+                has_fast_network: true,
+                ..what_if
+            };
+            if !is_answered && self.is_answered_in(on_fast_network)? {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    fn simulate_what_ifs(&mut self) -> Result<Diagnosis, OutOfBudget> {
         // A response may already be in flight although the cluster can serve no further requests.
         if let Some(client) = self.followed_client
             && self.answers_after(&[])?
@@ -245,7 +268,6 @@ impl Probe {
                 .and_then(pending)
                 .map(|pending| pending.command),
             last_answered: self.last_answered,
-            slow_network: self.has_slow_links,
             ..Diagnosis::default()
         };
         let is_answered = self.answers_after(&[])?;
@@ -267,10 +289,13 @@ impl Probe {
         if diagnosis.blocked && !has_cause && diagnosis.remedy().is_none() {
             return Ok(Diagnosis::not_applicable());
         }
-        for request in self.pending_outcomes.clone() {
-            diagnosis.probed_requests.push(self.probe_request(request)?);
+        // A request that is merely slow needs no rescue, although a repair might speed it up.
+        if !(self.is_only_slow && is_answered) {
+            for request in self.pending_outcomes.clone() {
+                diagnosis.probed_requests.push(self.probe_request(request)?);
+            }
         }
-        if !diagnosis.blocked && !self.has_slow_links {
+        if !diagnosis.blocked {
             self.find_fault_tolerance(&mut diagnosis)?;
             diagnosis.any_node_suffices =
                 diagnosis.tolerated_failures + 1 == self.fallible_nodes().len();

@@ -14,6 +14,7 @@ use quorate_sim::observer::{NoopObserver, Observer};
 use quorate_sim::world::World;
 
 use super::connectivity::Connectivity;
+use crate::timing::FAST_DELAY;
 
 /// Minimum simulated time to wait for a response.
 const MIN_TIMEOUT: Micros = Micros::from_millis(12_000);
@@ -66,6 +67,8 @@ pub(crate) struct WhatIf {
     pub client: Option<ClientId>,
     /// The nodes that a synthetic client contacts. It is placed on their side of any partition.
     pub targets: NodeSet,
+    /// Every link is fast, whatever the run's delays are.
+    pub has_fast_network: bool,
 }
 
 impl WhatIf {
@@ -75,6 +78,7 @@ impl WhatIf {
             actions,
             client,
             targets,
+            has_fast_network: false,
         }
     }
 }
@@ -131,6 +135,9 @@ impl Rollout {
         min_timeout: Micros,
     ) -> Rollout {
         let mut world = initial.clone();
+        if what_if.has_fast_network {
+            world.network.set_fixed_delay(FAST_DELAY);
+        }
         world.prepare_clients_for_probe();
         for action in &what_if.actions {
             // Inapplicable actions are skipped, as in a schedule.
