@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::support::{AssertExt, quorate, repo_path, scenario};
+use crate::support::{AssertExt, parse_json, quorate, read, repo_path, scenario};
 
 /// Checks only the fair execution from the state in which the search starts.
 const FIRST_STATE: [&str; 5] = ["--livelocks", "--property", "termination", "--states", "1"];
@@ -94,6 +94,27 @@ fn byzantine_and_crashed_nodes_count_together() {
     let search = explore_moment(name, "500");
     assert_no_counterexample(&search);
     assert_omits(&search, "too_many_faulty");
+}
+
+#[test]
+fn vote_threshold_is_safe_if_it_meets_every_election_of_a_coordinator() {
+    let path = repo_path("crates/run/tests/fixtures/limits/coordinator-half.json");
+    let mut scenario = parse_json(&read(path));
+    for (mode, nodes, votes, status) in [
+        ("coordinator", 4, 2, "holds"),
+        ("coordinator", 6, 3, "holds"),
+        ("coordinator", 5, 2, "not_guaranteed"),
+        ("coordinator", 6, 2, "not_guaranteed"),
+        ("leaderless", 4, 2, "not_guaranteed"),
+    ] {
+        scenario["params"] =
+            json!({"mode": mode, "nodes": nodes, "threshold": "number", "votes": votes});
+        let mut command = quorate(&["run", "-", "--json", "--until", "1000"]);
+        let report = command.write_stdin(scenario.to_string()).assert().json();
+        let mut properties = report["properties"].as_array().unwrap().iter();
+        let agreement = properties.find(|property| property["id"] == "agreement");
+        assert_eq!(agreement.unwrap()["status"], status, "{scenario}");
+    }
 }
 
 #[test]

@@ -211,15 +211,8 @@ impl Quorum {
     }
 }
 
-/// Returns whether any two subsets of `n` nodes with sizes `a` and `b` must intersect.
-pub const fn must_intersect(n: u8, a: u8, b: u8) -> bool {
-    a as u16 + b as u16 > n as u16
-}
-
 #[cfg(test)]
 mod tests {
-    use quorate_core::ids::MAX_NODES;
-
     use super::*;
 
     #[test]
@@ -255,38 +248,5 @@ mod tests {
             5,
             "clamped to the cluster size"
         );
-    }
-
-    /// Compares with brute force over all pairs of subsets.
-    #[test]
-    fn sets_must_intersect_iff_sizes_exceed_n() {
-        for n in 1..=6u8 {
-            let groups: Vec<NodeSet> = (0u32..1 << n)
-                .map(|bits| (0..n).filter(|i| bits >> i & 1 == 1).map(NodeId).collect())
-                .collect();
-            for a in 1..=n {
-                for b in 1..=n {
-                    let has_disjoint_pair =
-                        groups.iter().filter(|first| first.len() == a).any(|first| {
-                            groups.iter().any(|second| {
-                                second.len() == b && first.intersection(*second).is_empty()
-                            })
-                        });
-                    assert_eq!(
-                        must_intersect(n, a, b),
-                        !has_disjoint_pair,
-                        "n={n} a={a} b={b}"
-                    );
-                }
-            }
-        }
-    }
-
-    #[test]
-    fn majorities_always_intersect() {
-        for n in 1..=MAX_NODES {
-            assert!(must_intersect(n, majority(n), majority(n)));
-            assert!(!must_intersect(n, majority(n) - 1, majority(n)) || n % 2 == 0);
-        }
     }
 }

@@ -10,7 +10,7 @@ use quorate_protocol_api::inspect::{Inspect, NodeReport, response_deadline};
 use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
-use quorate_protocol_api::quorum::{Threshold, majority, must_intersect};
+use quorate_protocol_api::quorum::{Threshold, majority};
 use quorate_protocol_api::tally::Tally;
 use quorate_protocol_api::view_model::{Counting, Phase, ProtocolInfo, RoleKind, UnsafeSetting};
 use quorate_protocol_api::{PropertyId, choices, param, phase, rule, unsafe_setting};
@@ -175,7 +175,7 @@ pub(super) const EXECUTE: usize = 5;
 pub(super) fn shared_info(protocol: &impl Inspect, config: &Config) -> ProtocolInfo {
     let has_leader = config.mode == Mode::Coordinator;
     // If only replies are counted, the coordinator's own vote can suffice.
-    let quorum_size = config.quorum_size_after_timeout(1);
+    let intersection = required_intersection(config, config.quorum_size_after_timeout(1));
     let description = match config.mode {
         Mode::Coordinator => key!("vote.description.coordinator"),
         Mode::AllToAll => key!("vote.description.peer"),
@@ -207,7 +207,7 @@ pub(super) fn shared_info(protocol: &impl Inspect, config: &Config) -> ProtocolI
         unsafe_settings: unsafe_settings(config),
         supports_read: config.has_reads(),
         has_leader,
-        intersections: vec![QuorumIntersection::for_votes(quorum_size, config.nodes)],
+        intersections: vec![intersection],
         quorum_depends_on_replies: config.defects.count_replies_only,
         best_effort_property: (config.has_reads() && !config.is_linearizable())
             .then_some(PropertyId::Linearizable),
@@ -226,9 +226,21 @@ pub(super) fn shared_info(protocol: &impl Inspect, config: &Config) -> ProtocolI
     }
 }
 
+/// Returns the quorums that must intersect if `quorum_size` votes commit a value.
+///
+/// A coordinator proposes one value per slot, so its commit quorums need only meet the majority that
+/// elects the next one. That follows if they are majorities themselves.
+fn required_intersection(config: &Config, quorum_size: u8) -> QuorumIntersection {
+    let election_size = majority(config.nodes);
+    if config.mode == Mode::Coordinator && config.quorum_size() < election_size {
+        QuorumIntersection::for_leader(election_size, quorum_size, config.nodes)
+    } else {
+        QuorumIntersection::for_votes(quorum_size, config.nodes)
+    }
+}
+
 fn unsafe_settings(config: &Config) -> Vec<UnsafeSetting> {
-    let size = config.quorum_size();
-    if must_intersect(config.nodes, size, size) {
+    if required_intersection(config, config.quorum_size()).is_guaranteed() {
         return Vec::new();
     }
     let setting = unsafe_setting!(

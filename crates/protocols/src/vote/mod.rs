@@ -16,7 +16,8 @@
 //!
 //! The [`Threshold`] is configurable and defaults to a majority. Safety requires that any two
 //! quorums intersect, that a node persists its vote before sending it, and that it votes for at
-//! most one value per slot (and term). [`Defects`] breaks individual safety rules.
+//! most one value per slot (and term). With a coordinator, a commit quorum need only intersect the
+//! majorities that elect one. [`Defects`] breaks individual safety rules.
 //!
 //! # No votes
 //!

@@ -31,6 +31,7 @@ pub const VOTE_MODES: [vote::Mode; 3] = [
 #[rustfmt::skip]
 pub const VARIANTS: &[(&str, &[(&str, &str)])] = &[
     ("vote", &[("mode", "leaderless"), ("give_up_ms", "1000")]),
+    ("vote", &[("mode", "coordinator"), ("nodes", "4"), ("threshold", "number"), ("votes", "2")]),
     ("kafka_isr", &[]),
     ("primary_backup", &[]),
     ("primary_backup", &[("required_acks", "1")]),
