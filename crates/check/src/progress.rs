@@ -21,7 +21,7 @@ use crate::totality::has_enough_correct_nodes;
 pub enum Exemption {
     /// No nodes of the group form a quorum in the configurations that they use.
     NoQuorum,
-    /// The group is no quorum without its nodes that vote no.
+    /// The request needs yes votes, and the group is no quorum without its nodes that vote no.
     Refusals,
     /// The group has too few of the replicas that the client has chosen.
     TooFewChosen,
@@ -242,6 +242,7 @@ impl<'a, P: Protocol> Conditions<'a, P> {
         }
         let voters = members.union(self.byzantine_voters(group));
         let refusals = protocol.extensions().refusals;
+        let refusals = refusals.filter(|it| it.needs_yes_votes(demand.command));
         let is_willing =
             |node: &NodeId| refusals.is_none_or(|it| !it.is_refusing(self.durable(*node)));
         let willing: NodeSet = voters.iter().filter(is_willing).collect();

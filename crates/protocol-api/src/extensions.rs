@@ -149,6 +149,9 @@ pub trait UserProgram<P: Protocol = Self> {
 pub trait Refusals<P: Protocol = Self> {
     /// Returns whether the node has been told to vote no.
     fn is_refusing(&self, durable: &P::Durable) -> bool;
+
+    /// Returns whether `command` is put to a vote, so that no votes can block it.
+    fn needs_yes_votes(&self, command: Command) -> bool;
 }
 
 /// Each key has its own replicas, with one quorum for reads and one for writes.

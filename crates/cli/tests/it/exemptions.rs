@@ -272,6 +272,23 @@ fn run_names_the_exemption_of_each_request() {
 }
 
 #[test]
+fn no_votes_excuse_a_read_only_if_it_is_put_to_a_vote() {
+    let leaderless = case("read-refusals");
+    let mut unanimous = leaderless.clone();
+    unanimous["params"]["threshold"] = json!("all");
+    insert(&mut unanimous, 500, json!({"restart": 1}));
+    for scenario in [&leaderless, &unanimous] {
+        let verdict = termination(scenario, 20_000);
+        assert_verdict(&verdict, "not_guaranteed", &[UNRETRIED]);
+    }
+
+    let mut coordinator = leaderless;
+    coordinator["params"] = json!({"mode": "coordinator"});
+    let verdict = termination(&coordinator, 20_000);
+    assert_verdict(&verdict, "holds", &[("refusals", "vote yes")]);
+}
+
+#[test]
 fn run_names_the_exemption_of_convergence() {
     let mut scenario = cluster("raft");
     insert(&mut scenario, 0, json!({"isolate": 3}));

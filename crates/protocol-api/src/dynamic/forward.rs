@@ -243,6 +243,7 @@ forward_extension! {
     }
     impl Refusals in refusals {
         fn is_refusing(durable: &DynValue => get) -> bool;
+        fn needs_yes_votes(command: Command) -> bool;
     }
     impl ReplicaSets in replica_sets {
         fn key_placement(durable: &DynValue => get, key: Key) -> KeyPlacement;

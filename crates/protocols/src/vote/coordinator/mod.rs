@@ -28,7 +28,7 @@ mod tally;
 mod writes;
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::op::{AdminCommand, Key, LogCommand};
+use quorate_core::op::{AdminCommand, Command, Key, LogCommand};
 use quorate_protocol_api::extensions::{Extensions, Leadership, Refusals};
 use quorate_protocol_api::quorum::majority;
 use quorate_protocol_api::rules::DecisionPoint;
@@ -276,6 +276,11 @@ impl Leadership for CoordinatorVote {
 impl Refusals for CoordinatorVote {
     fn is_refusing(&self, durable: &Durable) -> bool {
         durable.is_refusing
+    }
+
+    /// Reads go through the log too.
+    fn needs_yes_votes(&self, _: Command) -> bool {
+        true
     }
 }
 

@@ -356,6 +356,11 @@ impl Refusals for LeaderlessVote {
     fn is_refusing(&self, durable: &Durable) -> bool {
         durable.is_refusing
     }
+
+    /// A refusing node still answers the queries of a read.
+    fn needs_yes_votes(&self, command: Command) -> bool {
+        command.is_write()
+    }
 }
 
 impl StepContext<'_, LeaderlessVote> {
