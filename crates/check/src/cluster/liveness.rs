@@ -81,12 +81,26 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         let Some(leader) = self.histories.resolve(self.current.history).active_leader else {
             return true;
         };
-        !self.conditions().nodes_with_quorum().contains(leader)
+        !self.is_in_office(leader)
+            || !self.conditions().nodes_with_quorum().contains(leader)
             || self
                 .finished_fair_run(StopCondition::Elected)
                 .is_none_or(|outcome| {
                     outcome.elections.is_empty() || self.is_excused(outcome.quorum_exemption)
                 })
+    }
+
+    /// Returns whether the winner of the latest election still acts as the leader. If it has restarted or
+    /// stepped down, the next election disrupts nobody.
+    fn is_in_office(&self, leader: NodeId) -> bool {
+        let LocalState::Node(node) = self.local(leader.0) else {
+            unreachable!("nodes come first")
+        };
+        // A program reports its elections, but not that a leader has stepped down.
+        let leadership = self.cache.protocol.extensions().leadership;
+        node.running.as_ref().is_some_and(|running| {
+            leadership.is_none_or(|it| it.is_leader(leader, &node.durable, &running.volatile))
+        })
     }
 
     /// Simulates a fair execution. Returns `None`, and takes note of that, if it reaches its limit of

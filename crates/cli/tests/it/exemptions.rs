@@ -150,6 +150,22 @@ fn stable_leader_holds_for_correct_protocols_before_and_after_a_crash() {
 }
 
 #[test]
+fn election_after_the_leader_has_left_office_is_no_disruption() {
+    let restarts = case("disruption-restart");
+    let options = "--property no_leader_disruption --from 4000 --budget timeouts=0 --states 300";
+    let search = report(&format!("explore --livelocks {options}"), &restarts);
+    assert!(!is_violated(&search), "{search}");
+
+    // CheckQuorum makes the leader step down, and PreVote keeps the terms as they are.
+    let mut steps_down = restarts;
+    insert(&mut steps_down, 4_000, json!({"isolate": 1}));
+    insert(&mut steps_down, 4_000, json!({"isolate": 2}));
+    insert(&mut steps_down, 9_000, json!("heal_all"));
+    let search = explore(&steps_down, "no_leader_disruption", 9_000);
+    assert!(!is_violated(&search), "{search}");
+}
+
+#[test]
 fn stable_leader_of_a_program_is_the_node_that_was_elected_last() {
     for (statement, is_expected) in [("pass", true), ("lead(1)", false)] {
         let mut scenario = cluster("python");
