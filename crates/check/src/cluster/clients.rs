@@ -100,6 +100,19 @@ impl ClientOutput {
         self.requests.push(request);
     }
 
+    /// Returns whether a request has ended without the client learning its outcome.
+    pub(crate) fn has_unknown_outcome(&self) -> bool {
+        self.events.iter().any(|event| {
+            matches!(
+                event,
+                HistoryEvent::Completed {
+                    response: Response::Indeterminate,
+                    ..
+                }
+            )
+        })
+    }
+
     /// Records the outcome of a request.
     pub(crate) fn complete(&mut self, id: RequestId, response: Response) {
         self.events.push(HistoryEvent::Completed { id, response });

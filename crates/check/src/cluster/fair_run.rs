@@ -57,6 +57,8 @@ pub(crate) struct FairOutcome {
     pub unanswered: Vec<Option<Exemption>>,
     /// A client gave up on a request that it may not retry.
     pub has_unretried_request: bool,
+    /// A reply left the outcome of a request unknown.
+    pub has_unknown_outcome: bool,
     /// Why no nodes have a quorum at the end, which a membership change can cause.
     pub quorum_exemption: Option<Exemption>,
     /// All running members store the same values at the end, or have delivered the
@@ -444,7 +446,10 @@ impl<P: Protocol, C: ClientModel> FairRun<'_, P, C> {
         let mut output = ClientOutput::default();
         let is_first_step = self.client_timeout_seqs[me.index()] == 0;
         match reply {
-            Some((from, reply)) => self.clients.on_response(client, from, reply, &mut output),
+            Some((from, reply)) => {
+                self.clients.on_response(client, from, reply, &mut output);
+                self.outcome.has_unknown_outcome |= output.has_unknown_outcome();
+            }
             None if self.clients.is_waiting(client) && !is_first_step => {
                 let is_retryable = |command| self.protocol.is_retryable(command);
                 let demand = self.clients.demand(client);

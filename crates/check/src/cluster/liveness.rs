@@ -21,6 +21,8 @@ use crate::progress::{Conditions, Exemption};
 pub enum LivenessGap {
     /// The execution reached its limit of events.
     LongExecution,
+    /// A request ended with a reply that left its outcome unknown.
+    UnknownOutcome,
     /// The state owed no progress.
     Exempt(Exemption),
 }
@@ -52,6 +54,10 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         };
         if outcome.has_unretried_request {
             self.note_gap(LivenessGap::Exempt(Exemption::Unretried));
+        }
+        // Such a reply may also have arrived before this state.
+        if outcome.has_unknown_outcome || self.cache.has_unknown_outcome {
+            self.note_gap(LivenessGap::UnknownOutcome);
         }
         let mut exemptions = outcome.unanswered.into_iter();
         exemptions.all(|exemption| self.is_excused(exemption))

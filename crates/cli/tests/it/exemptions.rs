@@ -100,6 +100,27 @@ fn search_names_every_exemption_that_excuses_a_state() {
 }
 
 #[test]
+fn search_says_that_it_passes_a_write_that_gives_up() {
+    let omits_unknown_outcomes = |scenario: &Value| {
+        let options = "--property termination --budget timeouts=0 --states 200";
+        let search = report(&format!("explore {options}"), scenario);
+        assert!(!is_violated(&search), "{search}");
+        let omitted = search["omitted"].as_array().unwrap();
+        omitted.contains(&json!("unknown_outcomes"))
+    };
+    let mut scenario = case("py-gives-up");
+    assert!(omits_unknown_outcomes(&scenario));
+
+    // Without timeouts, only a fair execution gets as far as this reply.
+    scenario["params"]["program"][2] = json!("        sleep(100)");
+    assert!(omits_unknown_outcomes(&scenario));
+
+    scenario["params"]["program"][2] = json!("        return True");
+    scenario["params"]["program"][4] = json!("        return None");
+    assert!(!omits_unknown_outcomes(&scenario));
+}
+
+#[test]
 fn stable_leader_is_violated_if_nobody_is_elected() {
     let never_elects = case("raft-never-elects");
     assert!(is_violated(&explore(&never_elects, "stable_leader", 0)));

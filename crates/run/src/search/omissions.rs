@@ -43,12 +43,15 @@ pub enum Omission {
     TooFewChosen,
     /// Convergence was not checked in a state with a fault that was not repaired.
     UnrepairedFaults,
+    /// A reply left the outcome of a request unknown, which does not count against liveness.
+    UnknownOutcomes,
 }
 
 impl From<LivenessGap> for Omission {
     fn from(gap: LivenessGap) -> Omission {
         match gap {
             LivenessGap::LongExecution => Omission::LongExecutions,
+            LivenessGap::UnknownOutcome => Omission::UnknownOutcomes,
             LivenessGap::Exempt(exemption) => exemption.into(),
         }
     }
@@ -113,6 +116,7 @@ impl Omission {
             Omission::OrderedLinks => msg!("search.gap.ordered_links"),
             Omission::CrashLosses => msg!("search.gap.crash_losses"),
             Omission::UnretriedRequests => msg!("search.gap.unretried_requests"),
+            Omission::UnknownOutcomes => msg!("search.gap.unknown_outcomes"),
             Omission::TooManyFaulty => msg!("search.gap.too_many_faulty"),
             Omission::PartialPartitions => msg!("search.gap.partial_partitions"),
             Omission::ReadsInDoubt => msg!("search.gap.reads_in_doubt"),

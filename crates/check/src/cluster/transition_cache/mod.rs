@@ -82,6 +82,8 @@ pub(super) struct TransitionCache<P: Protocol, C: ClientModel> {
     /// The reading of each node's clock when the search starts. Without ticks, it never changes.
     pub start_clocks: Vec<Micros>,
     pub tracked: TrackedHistory,
+    /// In some cached transition, a reply has left the outcome of a request unknown.
+    pub has_unknown_outcome: bool,
     transitions: Vec<CachedTransition>,
     /// The ids of the messages sent by all cached transitions, concatenated.
     sends: Vec<u32>,
@@ -137,6 +139,7 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
             timers: Interner::default(),
             event_lists: Interner::default(),
             tracked,
+            has_unknown_outcome: false,
             transitions: Vec::new(),
             sends: Vec::new(),
             lookup: PairMap::default(),
@@ -319,6 +322,7 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
                 let response = *response;
                 self.clients
                     .on_response(client, from, Reply { id, response }, &mut output);
+                self.has_unknown_outcome |= output.has_unknown_outcome();
             }
         }
         self.apply_client_output(me, output, step_output);
