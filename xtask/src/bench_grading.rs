@@ -76,7 +76,7 @@ fn grade_class(sh: &Shell, programs: &[PathBuf]) -> Result<Usage> {
         .spawn()?;
     let mut peak_bytes = None;
     let status = loop {
-        peak_bytes = peak_bytes.max(peak_resident_bytes(child.id()));
+        peak_bytes = peak_bytes.max(peak_bytes_with_children(child.id()));
         match child.try_wait()? {
             Some(status) => break status,
             None => thread::sleep(POLL_INTERVAL),
@@ -97,6 +97,18 @@ fn grade_class(sh: &Shell, programs: &[PathBuf]) -> Result<Usage> {
         elapsed,
         peak_bytes,
     })
+}
+
+/// Returns the sum of the peaks of a running process and of its children, which do the grading.
+fn peak_bytes_with_children(process_id: u32) -> Option<u64> {
+    let mut total = peak_resident_bytes(process_id)?;
+    let threads = fs::read_dir(format!("/proc/{process_id}/task")).ok()?;
+    for thread in threads.flatten() {
+        let children = fs::read_to_string(thread.path().join("children")).ok()?;
+        let ids = children.split_whitespace().filter_map(|id| id.parse().ok());
+        total += ids.filter_map(peak_resident_bytes).sum::<u64>();
+    }
+    Some(total)
 }
 
 /// Returns the highest resident set size that a running process has had.

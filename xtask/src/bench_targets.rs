@@ -151,7 +151,7 @@ pub const PAGE_BASELINE: &[Metric] = &[
 const CLASS_SECONDS: Option<Target> = Some(AtMost(600.0));
 const CLASS_MEGABYTES: Option<Target> = Some(AtMost(1_000.0));
 
-/// `quorate grade` on two threads.
+/// `quorate grade` with two jobs.
 #[rustfmt::skip]
 pub const GRADING: &[Metric] = &[
     metric("seconds_mixed", "Grading 200 right and wrong programs for all tasks, s", CLASS_SECONDS),
