@@ -33,7 +33,7 @@ pub struct UntilOption {
 
 #[derive(clap::Args)]
 pub struct JobsOption {
-    /// Number of worker threads [default: one per CPU]
+    /// Number of parallel jobs [default: one per CPU]
     #[arg(short, long, value_name = "N")]
     jobs: Option<NonZeroUsize>,
 }

@@ -10,12 +10,14 @@ use crate::task::{CheckVerdict, FailureKind, Task};
 impl Gradebook {
     /// Returns Gradescope's `results.json`, with one test for each check.
     ///
-    /// All files are taken to be from one student, and the best submission for each task counts.
+    /// All files are taken to be from one student, and the best submission for each task counts. If
+    /// a submission has no report, the total is unknown and is left out.
     pub fn to_gradescope(&self, format: &Format) -> String {
         let mut score = 0;
         let mut tests = Vec::new();
         let mut unsupported = Vec::new();
         let mut output = Vec::new();
+        let mut is_complete = true;
         for task in &self.tasks {
             let entries = || self.entries().filter(|entry| entry.task.id == task.id);
             let best = entries().max_by_key(Entry::score);
@@ -25,10 +27,14 @@ impl Gradebook {
                 output.push(render(&note, format.lang));
                 unsupported.push(&task.id);
             }
+            let ungraded = self.ungraded_tests(task, format);
+            is_complete &= ungraded.is_empty();
             match best {
-                Some(entry) if entry.report.is_ok() => tests.extend(check_tests(entry, format)),
-                _ => tests.push(ungraded_test(task, best, format)),
+                Some(entry) => tests.extend(check_tests(entry, format)),
+                None if ungraded.is_empty() => tests.push(missing_test(task, format)),
+                None => {}
             }
+            tests.extend(ungraded);
         }
         let notes = self
             .submissions
@@ -41,8 +47,7 @@ impl Gradebook {
             notices
                 .map(|notice| format!("{}: {}", notice.file, render(&notice.reason, format.lang))),
         );
-        let results = json!({
-            "score": score,
+        let mut results = json!({
             "output": output.join("\n"),
             "output_format": "text",
             "test_output_format": "text",
@@ -56,7 +61,32 @@ impl Gradebook {
             },
             "tests": tests,
         });
+        if is_complete {
+            results["score"] = score.into();
+        }
         format!("{results:#}\n")
+    }
+
+    /// Returns a test without a score for each submission for `task` that has no report, because grading
+    /// has failed or was interrupted.
+    fn ungraded_tests(&self, task: &Task, format: &Format) -> Vec<Value> {
+        let title = task.title.in_lang(format.lang);
+        let label = t(format.lang, key!("gradebook.result.not_graded"));
+        let submissions = self.submissions.iter().zip(&self.outcomes);
+        let for_task = submissions.filter(|(submission, _)| submission.task_id == task.id);
+        let tests = for_task.filter_map(|(submission, outcome)| {
+            let reason = match outcome {
+                Some(Ok(_)) => return None,
+                Some(Err(reason)) => render(reason, format.lang),
+                None => label.to_owned(),
+            };
+            Some(json!({
+                "name": format!("{title} ({label})"),
+                "max_score": max_score(task),
+                "output": format!("{}: {reason}", submission.file),
+            }))
+        });
+        tests.collect()
     }
 }
 
@@ -96,15 +126,13 @@ fn check_tests(entry: Entry, format: &Format) -> Vec<Value> {
     tests.collect()
 }
 
-/// Returns a failed test for a task that has no report.
-fn ungraded_test(task: &Task, entry: Option<Entry>, format: &Format) -> Value {
-    let missing = msg!("gradebook.missing");
-    let reason = entry.and_then(|entry| entry.explanation());
+/// Returns a failed test for a task that has no submission.
+fn missing_test(task: &Task, format: &Format) -> Value {
     json!({
         "name": task.title.in_lang(format.lang),
         "score": 0,
         "max_score": max_score(task),
         "status": "failed",
-        "output": render(reason.unwrap_or(&missing), format.lang),
+        "output": t(format.lang, key!("gradebook.missing")),
     })
 }

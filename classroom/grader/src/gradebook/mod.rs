@@ -2,7 +2,7 @@
 //!
 //! The command line and the web app share this module, so that they give the same tables. A
 //! [`Gradebook`] only keeps the records. The caller grades each [`Submission`] with
-//! [`Task::grade`], on a thread or in a web worker, and records the report.
+//! [`Task::grade`], in a child process or a web worker, and records the report.
 //!
 //! A submission scores one point for each of its task's checks that it passes, but none if it
 //! fails the first or is the task's starter program.

@@ -447,7 +447,7 @@ fn totals_count_the_best_submission_and_note_what_needs_review() {
         ],
     );
     gradebook.record(0, report("leader-election", Some(FailureKind::Unsupported)));
-    gradebook.record_error(1, key!("gradebook.grader_failed").into());
+    gradebook.record_error(1, key!("task_check.worker_failed").into());
     gradebook.record(2, report("durability", None));
     gradebook.record(3, report("durability", Some(FailureKind::Wrong)));
     let durability = out_of("durability");
@@ -511,6 +511,22 @@ fn gradescope_results_include_tasks_without_a_submission() {
     assert_eq!(tests[1]["status"], "failed");
     assert!(tests[1]["output"].as_str().unwrap().contains("/#s="));
     assert!(results["output"].as_str().unwrap().starts_with("a.txt: "));
+}
+
+#[test]
+fn gradescope_results_have_no_total_while_a_submission_has_no_report() {
+    let files = [("durability (1).py", ""), ("durability (2).py", "")];
+    let mut gradebook = gradebook(&["durability"], &files);
+    let has_total = |gradebook: &Gradebook| {
+        let results: Value = serde_json::from_str(&gradebook.to_gradescope(&FORMAT)).unwrap();
+        results.get("score").is_some()
+    };
+    gradebook.record(0, report("durability", Some(FailureKind::Wrong)));
+    assert!(!has_total(&gradebook));
+    gradebook.record_error(1, key!("task_check.worker_failed").into());
+    assert!(!has_total(&gradebook));
+    gradebook.record(1, report("durability", None));
+    assert!(has_total(&gradebook));
 }
 
 #[test]

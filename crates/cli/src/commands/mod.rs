@@ -28,6 +28,8 @@ pub enum Command {
     Linearize(linearize::Args),
     Check(check::Args),
     Grade(grade::Args),
+    #[command(name = grade::child::COMMAND, hide = true)]
+    GradeChild(grade::child::Args),
     Export(export::Args),
     Link(link::Args),
     Formula(formula::Args),
@@ -46,6 +48,7 @@ impl Command {
             Command::Linearize(args) => linearize::run(args, out),
             Command::Check(args) => check::run(args, out),
             Command::Grade(args) => grade::run(args, out),
+            Command::GradeChild(args) => grade::child::run(args, out),
             Command::Export(args) => export::run(args, out),
             Command::Link(args) => link::run(args, out),
             Command::Formula(args) => formula::run(args, out),

@@ -2,19 +2,20 @@
 
 use std::fs::File;
 use std::io::Read;
+use std::os::unix::process::CommandExt;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 use assert_cmd::assert::{Assert, OutputAssertExt};
-use nix::sys::signal::{Signal, kill};
+use nix::sys::signal::{Signal, killpg};
 use nix::unistd::Pid;
 use predicates::str::contains;
 use serde_json::json;
 use tempfile::TempDir;
 
 use crate::support::{
-    AssertExt, BINARY, STALE_READ_HISTORY, directory_with, quorate, read, repo_path, scenario,
-    task_solution,
+    AssertExt, BINARY, STALE_READ_HISTORY, directory_with, endless_task, quorate, read, repo_path,
+    scenario, task_solution,
 };
 
 /// The number of programs to grade and of task files to check.
@@ -26,6 +27,15 @@ const SWEEP: &[&str] = &["sweep", "scenario.json", "--seeds", "11..10000000"];
 const EXPLORE: &[&str] = &["explore", "2pc", "--set", "rms=12"];
 const LINEARIZE: &[&str] = &["linearize", "history.jsonl", "--model", "cas"];
 const GRADE: &[&str] = &["grade", "durability", "."];
+const GRADE_ENDLESS: &[&str] = &[
+    "grade",
+    "--task",
+    "endless.task",
+    "0.py",
+    "1.py",
+    "--jobs",
+    "2",
+];
 const CHECK: &[&str] = &["check", "."];
 
 /// Creates inputs that keep each of the commands above busy for a long time.
@@ -33,6 +43,7 @@ fn workload() -> TempDir {
     let directory = directory_with(&[
         ("scenario.json", &read(scenario("vote-partition"))),
         ("history.jsonl", &hard_history()),
+        ("endless.task", &endless_task()),
         ("0.py", &task_solution("01-durability")),
         (
             "0.json",
@@ -86,6 +97,7 @@ impl Process {
             .args(args)
             .args(options)
             .current_dir(directory.path())
+            .process_group(0)
             .env("TERM", "xterm")
             .env_remove("NO_COLOR")
             .stdout(Stdio::piped())
@@ -113,12 +125,20 @@ impl Process {
         mask.expect("the mask is hexadecimal") & (1 << (Signal::SIGINT as u32 - 1)) != 0
     }
 
-    /// Returns the user CPU time in clock ticks, which are 10 ms each.
+    /// Returns the ids of the processes that the command has started.
+    fn children(&self) -> Vec<u32> {
+        let parent = Some(self.id().to_string());
+        let entries = std::fs::read_dir("/proc").expect("it is mounted").flatten();
+        let ids = entries.filter_map(|entry| entry.file_name().to_str()?.parse().ok());
+        ids.filter(|id| stat_field(*id, PARENT_FIELD) == parent)
+            .collect()
+    }
+
+    /// Returns the user CPU time of the command and its children in clock ticks, which are 10 ms each.
     fn cpu_ticks(&self) -> u64 {
-        let stat = self.proc_file("stat");
-        const UTIME_FIELD: usize = 13;
-        let utime = stat.split(' ').nth(UTIME_FIELD).expect("the field exists");
-        utime.parse().expect("the field is a number")
+        let ids = self.children().into_iter().chain([self.id()]);
+        ids.filter_map(|id| stat_field(id, UTIME_FIELD)?.parse::<u64>().ok())
+            .sum()
     }
 
     /// Waits until the command has done some work. Measuring CPU time keeps this independent of the
@@ -129,8 +149,9 @@ impl Process {
         wait_until(|| self.cpu_ticks() >= start + BUSY_CPU_TICKS);
     }
 
+    /// Signals the whole process group, as a terminal does.
     fn send_sigint(&self) {
-        kill(Pid::from_raw(self.id() as i32), Signal::SIGINT).expect("the process exists");
+        killpg(Pid::from_raw(self.id() as i32), Signal::SIGINT).expect("the process exists");
     }
 
     fn finish(mut self) -> Assert {
@@ -146,6 +167,22 @@ impl Drop for Process {
             let _ = child.wait();
         }
     }
+}
+
+const STATE_FIELD: usize = 0;
+const PARENT_FIELD: usize = 1;
+const UTIME_FIELD: usize = 11;
+
+/// Returns one of the fields after the name in a process's `stat` file, or `None` if the process is gone.
+fn stat_field(id: u32, index: usize) -> Option<String> {
+    let stat = std::fs::read_to_string(format!("/proc/{id}/stat")).ok()?;
+    let (_, fields) = stat.rsplit_once(") ")?;
+    fields.split(' ').nth(index).map(str::to_owned)
+}
+
+/// A zombie has ended too, although nobody may collect its status in a container.
+fn has_ended(id: u32) -> bool {
+    stat_field(id, STATE_FIELD).is_none_or(|state| state == "Z")
 }
 
 fn wait_until(condition: impl Fn() -> bool) {
@@ -200,10 +237,44 @@ fn interrupted_linearize_reports_checked_keys() {
 
 #[test]
 fn interrupted_grade_reports_graded_programs() {
-    let result = interrupt(GRADE, &["--jobs", "1"]);
-    let graded = result.text().matches("  solved  ").count();
+    let terminal = nix::pty::openpty(None, None).unwrap();
+    let process = Process::spawn(GRADE, &["--jobs", "1", "--seeds", "1"], terminal.slave);
+    let mut stderr = File::from(terminal.master);
+    read_until_matches(&mut stderr, |text| {
+        text.matches("/500 programs").count() > text.matches(" 0/500 programs").count()
+    });
+    process.send_sigint();
+    let text = process.finish().code(130).text();
+    let graded = text.matches("  solved  ").count();
     assert!((1..COPIES).contains(&graded), "{graded}");
-    result.stderr(contains(format!("graded {graded} of {COPIES} programs")));
+    assert!(!text.contains("  not graded  "), "{text}");
+    read_until(
+        &mut stderr,
+        &format!("graded {graded} of {COPIES} programs"),
+    );
+}
+
+#[test]
+fn interrupted_grade_does_not_wait_for_the_programs_in_progress() {
+    interrupt(GRADE_ENDLESS, &[]).stderr(contains("graded 0 of 2 programs"));
+}
+
+#[test]
+fn children_of_grade_end_when_it_is_killed() {
+    let process = Process::spawn(GRADE_ENDLESS, &[], Stdio::null());
+    wait_until(|| process.children().len() == 2);
+    process.wait_until_busy();
+    let children = process.children();
+    drop(process);
+    wait_until(|| children.iter().copied().all(has_ended));
+}
+
+#[test]
+fn jobs_option_sets_the_number_of_grading_processes() {
+    let process = Process::spawn(GRADE, &["--jobs", "3"], Stdio::null());
+    wait_until(|| process.children().len() >= 3);
+    process.wait_until_busy();
+    assert_eq!(process.children().len(), 3);
 }
 
 #[test]
@@ -228,7 +299,7 @@ fn second_sigint_exits_without_results() {
 
 #[test]
 fn jobs_option_sets_the_number_of_threads() {
-    for args in [SWEEP, GRADE, CHECK] {
+    for args in [SWEEP, CHECK] {
         let thread_count = |jobs| {
             let process = Process::spawn(args, &["--jobs", jobs], Stdio::null());
             process.wait_until_busy();
@@ -256,11 +327,19 @@ fn progress_is_drawn_on_a_terminal() {
 
 /// Reads until `text` has appeared. Panics if the stream ends first.
 fn read_until(stream: &mut impl Read, text: &str) {
+    read_until_matches(stream, |received| received.contains(text));
+}
+
+fn read_until_matches(stream: &mut impl Read, is_match: impl Fn(&str) -> bool) {
     let mut received = Vec::new();
-    while !String::from_utf8_lossy(&received).contains(text) {
+    while !is_match(&String::from_utf8_lossy(&received)) {
         let mut buffer = [0; 1024];
         let count = stream.read(&mut buffer).unwrap_or(0);
-        assert!(count > 0, "the stream ended without {text:?}");
+        assert!(
+            count > 0,
+            "the stream ended after {:?}",
+            String::from_utf8_lossy(&received)
+        );
         received.extend(&buffer[..count]);
     }
 }

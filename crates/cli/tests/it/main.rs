@@ -6,6 +6,7 @@ mod explore;
 mod export;
 mod formula;
 mod grade;
+mod grade_limits;
 #[cfg(unix)]
 mod gradescope;
 mod linearize;

@@ -62,6 +62,16 @@ pub fn task_solution(file_stem: &str) -> String {
     lines.join("\n")
 }
 
+/// Returns the file of a task `endless`, for which grading the solution of `durability` takes minutes.
+pub fn endless_task() -> String {
+    let mut task = parse_json(&read(repo_path("static/tasks/01-durability.json")));
+    task["id"] = "endless".into();
+    for check in task["checks"].as_array_mut().expect("it has checks") {
+        check["runs"] = 100_000.into();
+    }
+    task.to_string()
+}
+
 pub fn parse_json(text: &str) -> Value {
     serde_json::from_str(text).unwrap_or_else(|error| panic!("{error}: {text}"))
 }

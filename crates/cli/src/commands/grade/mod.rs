@@ -1,17 +1,18 @@
 //! `quorate grade`: grades students' solutions to programming tasks.
 
+pub mod child;
 mod files;
+mod pool;
 mod report;
 
 use std::io::Write;
-use std::num::NonZeroU8;
-use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::num::{NonZeroU8, NonZeroU32};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail, ensure};
+use bytesize::ByteSize;
 use quorate_content::{Content, FileKind, detect_kind};
 use quorate_core::i18n::Lang;
-use quorate_core::msg;
 use quorate_grader::gradebook::{Format, Gradebook, NoticeKind};
 use quorate_grader::progress::is_progress_file;
 use quorate_grader::task::{self, Seeds, Task};
@@ -19,6 +20,13 @@ use quorate_grader::task::{self, Seeds, Task};
 use crate::args::{JobsOption, LangOption, page_url, unknown_name};
 use crate::input::Input;
 use crate::{Status, interrupt, output, progress};
+use child::{Job, Setup};
+use pool::{Limits, ProcessPool};
+
+/// The default limits are at least ten times what the most demanding regression submission needs. See
+/// `docs/performance.md`.
+const DEFAULT_SECONDS_PER_SEED: u32 = 150;
+const DEFAULT_MAX_MEMORY: ByteSize = ByteSize::gib(3);
 
 /// Grade students' solutions to programming tasks
 ///
@@ -62,6 +70,12 @@ pub struct Args {
     /// Address of the web app, for replay links [default: print only the fragment]
     #[arg(long, value_name = "URL", value_parser = page_url, conflicts_with = "totals")]
     page: Option<String>,
+    /// Time after which a program is left ungraded, in real seconds [default: 150 for each seed]
+    #[arg(long, value_name = "N")]
+    max_seconds: Option<NonZeroU32>,
+    /// Address space for grading one program, such as 8GiB. Linux only [default: 3GiB]
+    #[arg(long, value_name = "SIZE")]
+    max_memory: Option<ByteSize>,
     #[command(flatten)]
     jobs: JobsOption,
     #[command(flatten)]
@@ -85,6 +99,18 @@ impl Args {
         self.out.as_deref().filter(|path| path.as_os_str() != "-")
     }
 
+    fn limits(&self) -> Result<Limits> {
+        ensure!(
+            child::CAN_LIMIT_MEMORY || self.max_memory.is_none(),
+            "--max-memory works only on Linux"
+        );
+        let default_seconds = DEFAULT_SECONDS_PER_SEED * u32::from(self.seeds.get());
+        Ok(Limits {
+            seconds: self.max_seconds.map_or(default_seconds, NonZeroU32::get),
+            memory_bytes: self.max_memory.unwrap_or(DEFAULT_MAX_MEMORY).as_u64(),
+        })
+    }
+
     fn output_format(&self) -> OutputFormat {
         let extension = self.out_file().and_then(Path::extension);
         let extension = extension.unwrap_or_default().to_ascii_lowercase();
@@ -105,7 +131,8 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
         !args.totals || matches!(output_format, OutputFormat::Table | OutputFormat::Csv),
         "--totals needs --format table or --format csv"
     );
-    let mut gradebook = open_gradebook(args)?;
+    let limits = args.limits()?;
+    let (mut gradebook, setup) = open_gradebook(args)?;
     let mut notices = gradebook.notices().iter();
     let any_unreadable = notices.any(|notice| notice.kind == NoticeKind::Unreadable);
     // Gradescope needs results even if the student uploaded the wrong file.
@@ -114,7 +141,7 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
         report::print_notices(&gradebook, lang);
         bail!("no .py files or progress files to grade");
     }
-    grade_all(&mut gradebook, args)?;
+    grade_all(&mut gradebook, ProcessPool::new(setup, limits), &args.jobs)?;
 
     let format = Format {
         lang,
@@ -158,8 +185,8 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
     Ok(Status::from_passed(all_solved))
 }
 
-/// Loads the tasks and the files that the arguments name.
-fn open_gradebook(args: &Args) -> Result<Gradebook> {
+/// Loads the tasks and the files that the arguments name. Also returns what a child process needs to know.
+fn open_gradebook(args: &Args) -> Result<(Gradebook, Setup)> {
     let (task_inputs, inputs) = match &args.arguments[..] {
         [first, second, ..] if args.tasks.is_empty() && names_task(first) => {
             // With `class/*`, a student's file could otherwise become the task.
@@ -174,8 +201,9 @@ fn open_gradebook(args: &Args) -> Result<Gradebook> {
         inputs => (&args.tasks[..], inputs),
     };
     let mut tasks: Vec<Content<Task>> = Vec::new();
+    let mut task_files = Vec::new();
     for input in task_inputs {
-        let task = load_task(input, args.lang.lang)?;
+        let task = load_task(input, args.lang.lang, &mut task_files)?;
         let is_new = tasks.iter().all(|other| other.id != task.id);
         ensure!(is_new, "the task '{}' is given twice", task.id);
         tasks.push(task);
@@ -195,7 +223,15 @@ fn open_gradebook(args: &Args) -> Result<Gradebook> {
         first: args.seed,
         count: args.seeds,
     };
-    Ok(Gradebook::new(files, tasks, seeds, &files::decode_gbk))
+    let setup = Setup {
+        task_files,
+        first_seed: seeds.first,
+        seed_count: seeds.count,
+    };
+    Ok((
+        Gradebook::new(files, tasks, seeds, &files::decode_gbk),
+        setup,
+    ))
 }
 
 /// Returns the folder that an argument's path starts with, if any.
@@ -225,7 +261,8 @@ fn names_task(input: &Input) -> bool {
     !is_progress_file(&bytes) && (is_json || detect_kind(&bytes) == FileKind::Task)
 }
 
-fn load_task(input: &Input, lang: Lang) -> Result<Content<Task>> {
+/// Loads a task. If it is not built in, adds the contents of its file to `task_files`.
+fn load_task(input: &Input, lang: Lang, task_files: &mut Vec<Vec<u8>>) -> Result<Content<Task>> {
     if let Some(name) = input.bare_name() {
         if let Some(task) = task::built_in_by_id(name) {
             return Ok(task);
@@ -235,27 +272,31 @@ fn load_task(input: &Input, lang: Lang) -> Result<Content<Task>> {
             return Err(unknown_name("task", name, built_in));
         }
     }
-    task::open(&input.read_document()?).map_err(|message| input.error(&message, lang))
+    let file = input.read_document()?;
+    let task = task::open(&file).map_err(|message| input.error(&message, lang))?;
+    task_files.push(file);
+    Ok(task)
 }
 
 /// Grades the submissions in parallel, until all are done or the user interrupts.
-fn grade_all(gradebook: &mut Gradebook, args: &Args) -> Result<()> {
+fn grade_all(gradebook: &mut Gradebook, processes: ProcessPool, jobs: &JobsOption) -> Result<()> {
     let submissions = gradebook.submissions().iter();
-    let programs: Vec<(&Task, &str)> = submissions
-        .map(|submission| (&**gradebook.task_of(submission), submission.source.as_str()))
+    let programs: Vec<Job> = submissions
+        .map(|submission| Job {
+            task_id: submission.task_id.clone(),
+            program: submission.source.clone(),
+        })
         .collect();
-    let seeds = gradebook.seeds();
-    let pool = args.jobs.thread_pool()?;
+    let threads = jobs.thread_pool()?;
     interrupt::install_handler()?;
-    let reports =
-        progress::map_until_interrupted(&pool, &programs, "programs", |(task, source)| {
-            // A bug that one program triggers must not cost the rest of the class their results.
-            catch_unwind(AssertUnwindSafe(|| task.grade(source, seeds)))
-        });
-    for (index, report) in reports.into_iter().enumerate() {
-        match report {
-            Ok(report) => gradebook.record(index, report),
-            Err(_) => gradebook.record_error(index, msg!("gradebook.grader_failed")),
+    let outcomes = progress::map_until_interrupted(&threads, &programs, "programs", |job| {
+        processes.grade(job)
+    });
+    for (index, outcome) in outcomes.into_iter().enumerate() {
+        match outcome {
+            Some(Ok(report)) => gradebook.record(index, report),
+            Some(Err(reason)) => gradebook.record_error(index, reason),
+            None => {}
         }
     }
     Ok(())

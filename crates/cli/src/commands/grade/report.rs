@@ -118,6 +118,16 @@ pub fn print_notices(gradebook: &Gradebook, lang: Lang) {
     for warning in warnings {
         output::note(format_args!("warning: {}", printable(&warning)));
     }
+    for entry in gradebook.entries() {
+        if let Err(reason) = entry.report {
+            let line = format!(
+                "{}: not graded: {}",
+                entry.submission.file,
+                render(reason, lang)
+            );
+            output::note(format_args!("{}", printable(&line)));
+        }
+    }
     for notice in gradebook.notices() {
         let label = match notice.kind {
             NoticeKind::Unreadable => "not graded",
