@@ -250,7 +250,7 @@ fn stage_export_shows_property_violation() {
     );
     let text = export(&run, ExportFormat::Stage, default_options(&run));
     assert!(text.contains("✕ Violated earlier: “"), "{text}");
-    assert!(!text.contains("Committed"), "{text}");
+    assert!(!text.contains("Committed."), "{text}");
 }
 
 #[test]

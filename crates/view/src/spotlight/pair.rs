@@ -16,7 +16,7 @@ pub struct QuorumPair {
     pub relation: Relation,
     /// The nodes that have given both rivals a vote which they may give to only one.
     pub double_voters: NodeSet,
-    /// The write of the later attempt, if it has raced a different one for its slot or conflicts with it.
+    /// The later of two different writes that have raced for one slot, or that conflict.
     pub rival_write: Option<Command>,
 }
 

@@ -207,7 +207,13 @@ impl<'a> PairFinder<'a> {
     }
 
     /// A write that began after the other was decided is no rival, unless it is decided too.
-    fn rival_write(&self, [earlier, later]: &[Attempt; 2]) -> Option<Command> {
+    fn rival_write(&self, counts: &[Attempt; 2]) -> Option<Command> {
+        let mut counts = counts.each_ref();
+        // Proposers overtake each other's numbers, but a value keeps its color.
+        if !counts.iter().all(|it| it.is_won()) {
+            counts.sort_by_key(|it| self.start(&it.tally, it.step));
+        }
+        let [earlier, later] = counts;
         let (first, second) = (earlier.tally.subject.write()?, later.tally.subject.write()?);
         let is_race = if earlier.has_decided() {
             later.has_decided() || self.start(&later.tally, later.step) < earlier.step

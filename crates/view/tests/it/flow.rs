@@ -114,7 +114,8 @@ fn chart_with_selected(run: &Run, node: Option<NodeId>) -> Option<Chart> {
 }
 
 fn english(wordings: &Wordings) -> String {
-    render(&wordings[0], Lang::En)
+    let first = wordings.first();
+    first.map_or_else(String::new, |it| render(it, Lang::En))
 }
 
 fn count_votes(chart: &Chart, vote: Vote) -> usize {

@@ -8,11 +8,11 @@ type Heights = [(f64, f64); 7];
 const HEIGHTS: Heights = [
     (26.0, 38.0),  // the request and the reply
     (36.0, 40.0),  // the collector
-    (28.0, 56.0),  // the edges to the voters
+    (28.0, 62.0),  // the edges to the voters
     (64.0, 114.0), // the voters
     (30.0, 52.0),  // their edges to the count
-    (80.0, 94.0),  // the count
-    (0.0, 14.0),   // the space below it
+    (80.0, 92.0),  // the count
+    (0.0, 13.0),   // the space below it
 ];
 /// A grid of voters needs more room, and its count has no seats.
 const GRID_HEIGHTS: Heights = [

@@ -234,7 +234,8 @@ fn check_screen(run: &Run, cluster: &ClusterView, changed_at: Option<u64>) -> Re
         }
         if let Some(chart) = cluster.chart(side) {
             check_chart(run, cluster, &chart, &status, changed_at).map_err(|error| {
-                format!("{error}, in “{}”", render(&chart.result.text[0], Lang::En))
+                let result = chart.result.text.first().map(|it| render(it, Lang::En));
+                format!("{error}, in {result:?}")
             })?;
         }
     }
