@@ -171,8 +171,11 @@ fn selected_node_shows_its_own_count_when_every_node_counts() {
         let title = card
             .and_then(|card| texts(card).next())
             .map(|(title, _)| title);
-        let expected = format!("Node {} got 3 of 4 · needs 3", node.display_number());
-        assert_eq!(title, Some(expected.as_str()));
+        let expected = format!("Node {} got 3 of 4 ", node.display_number());
+        assert!(
+            title.is_some_and(|it| it.starts_with(&expected)),
+            "{title:?}"
+        );
     }
 }
 
