@@ -7,7 +7,7 @@ use quorate_run::ClientOp;
 use quorate_session::Intent;
 use yew::prelude::*;
 
-use super::properties::{outcome_style, timing_text};
+use super::properties::{outcome_class, timing_text};
 use crate::context::{AppContext, use_app_context};
 
 /// The width of the column of client names.
@@ -52,7 +52,7 @@ pub fn HistoryChart(HistoryChartProps { history }: &HistoryChartProps) -> Html {
 fn bar_view(op: &ClientOp, bar: &Bar, chart_width: f64, context: &AppContext) -> Html {
     let percent = |x: f64| format!("{:.2}%", 100.0 * x / chart_width);
     let bounds = bar.bounds;
-    let (class, ..) = outcome_style(op);
+    let class = outcome_class(op);
     let class = classes!(
         "history-bar",
         class,

@@ -21,6 +21,7 @@ use quorate_core::{key, msg};
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_session::{PointerMode, Selection};
 use quorate_view::contents::{MessageContents, NodeState};
+use quorate_view::wording::Tone;
 use quorate_view::{ClusterView, MessageDetail};
 use yew::prelude::*;
 
@@ -117,5 +118,15 @@ fn row(name: &'static str, value: impl Into<AttrValue>) -> Html {
             <dt>{ name }</dt>
             <dd>{ value.into() }</dd>
         </div>
+    }
+}
+
+/// Returns the CSS class that colors a pill, a bar or a cell.
+fn tone_class(tone: Tone) -> &'static str {
+    match tone {
+        Tone::Neutral => "neutral",
+        Tone::Open | Tone::Pending => "pending",
+        Tone::Passed | Tone::Reached | Tone::Decided => "success",
+        Tone::Failed | Tone::Conflict => "danger",
     }
 }

@@ -1,15 +1,16 @@
 //! The status of each property, and the history of client operations.
 
-use quorate_core::i18n::{
-    Lang, TextKey, format_assignment, format_command, format_duration, render, t,
-};
-use quorate_core::op::{Command, Response};
+use quorate_core::i18n::{Lang, format_command, format_duration, render, t};
+use quorate_core::op::Command;
 use quorate_core::{key, msg};
 use quorate_run::{ClientOp, PropertyState, PropertyStatus, RunPosition};
 use quorate_session::{Intent, Tool};
+use quorate_view::outcome::Answer;
+use quorate_view::wording::Tone;
 use yew::prelude::*;
 
 use super::history_chart::HistoryChart;
+use super::tone_class;
 use crate::context::Button;
 
 pub fn property_list(properties: &[PropertyState], lang: Lang) -> Html {
@@ -85,26 +86,19 @@ pub fn history(history: &[ClientOp], show_client_names: bool, lang: Lang) -> Htm
     }
 }
 
-/// Returns the CSS class, the test id and the name of an operation's outcome.
-pub(super) fn outcome_style(op: &ClientOp) -> (&'static str, &'static str, TextKey) {
-    match op.answered.map(|(_, response)| response) {
-        None | Some(Response::Redirect(_) | Response::Busy) => {
-            ("pending", "waiting", key!("history.waiting"))
-        }
-        Some(Response::Done { .. }) if matches!(op.command, Command::Read { .. }) => {
-            ("success", "answered", key!("history.no_value"))
-        }
-        Some(Response::Done { .. }) => ("success", "committed", key!("history.committed")),
-        Some(Response::Swapped { succeeded: true }) => {
-            ("success", "committed", key!("history.swapped"))
-        }
-        Some(Response::Swapped { succeeded: false }) => {
-            ("neutral", "answered", key!("history.not_swapped"))
-        }
-        Some(Response::Failed) => ("danger", "failed", key!("history.failed")),
-        Some(Response::Indeterminate) => {
-            ("pending", "indeterminate", key!("history.outcome_unknown"))
-        }
+/// Returns the CSS class of an operation's outcome.
+pub(super) fn outcome_class(op: &ClientOp) -> &'static str {
+    tone_class(Answer::of_operation(op).map_or(Tone::Open, Answer::tone))
+}
+
+/// Returns the name by which tests find the operations with an answer.
+fn status_id(answer: Option<Answer>) -> &'static str {
+    match answer {
+        None => "waiting",
+        Some(Answer::Acknowledged | Answer::Swapped) => "committed",
+        Some(Answer::Read { .. } | Answer::NotSwapped) => "answered",
+        Some(Answer::Failed) => "failed",
+        Some(Answer::Unknown) => "indeterminate",
     }
 }
 
@@ -123,13 +117,9 @@ pub(super) fn timing_text(op: &ClientOp, lang: Lang) -> String {
 }
 
 fn history_row(op: &ClientOp, show_client_names: bool, lang: Lang) -> Html {
-    let (class, status_id, label) = outcome_style(op);
-    let state = match (op.command, op.answered) {
-        (Command::Read { key }, Some((_, Response::Done { value: Some(value) }))) => {
-            format_assignment(key, value)
-        }
-        _ => t(lang, label).to_owned(),
-    };
+    let answer = Answer::of_operation(op);
+    let (class, status_id) = (outcome_class(op), status_id(answer));
+    let state = render(&answer.map_or(msg!("history.waiting"), Answer::name), lang);
     let description = match op.command {
         Command::Write { .. } => format!(
             "{} {}",

@@ -68,7 +68,7 @@ fn phases_between_votes(run: &Run, cluster: &ClusterSnapshot<'_, DynProtocol>) -
     let phases = run.protocol().info().phases;
     let active = PhaseChartState::from_messages(run.protocol(), &phases, cluster);
     let last = run.requests().next_back();
-    let has_succeeded = last.is_some_and(|it| RequestSummary::new(run, &it, None).has_succeeded());
+    let has_succeeded = last.is_some_and(|it| RequestSummary::new(run, &it).has_succeeded());
     if has_succeeded && cluster.pending_requests.is_empty() {
         active.complete_inactive()
     } else {

@@ -1,12 +1,12 @@
 //! Joins the attempt and the request of a side's scene with the messages that belong to them.
 
-use quorate_core::op::{RequestId, Response};
+use quorate_core::op::RequestId;
 use quorate_protocol_api::tally::Subject;
 use quorate_run::{RequestState, Run};
 
 use crate::count::Count;
 use crate::count::traffic::ClientTraffic;
-use crate::outcome::{AttemptOutcome, RequestOutcome};
+use crate::outcome::{Answer, AttemptOutcome, RequestOutcome};
 use crate::spotlight::{Spotlight, Topic};
 
 /// A vote, a request, or both.
@@ -136,9 +136,7 @@ fn waits_for(run: &Run, request: &RequestState, count: &Count) -> bool {
             && was_open
             && contacted == Some(tally.collector);
     }
-    let has_succeeded = request.answered.is_some_and(|(_, response)| {
-        matches!(response, Response::Done { .. } | Response::Swapped { .. })
-    });
+    let has_succeeded = Answer::of_request(request).is_some_and(Answer::is_served);
     let is_later = request.answered.is_none() && shown.step > request.invoke_step;
     tally.subject.is_election() && !has_succeeded && (is_later || !shown.is_won())
 }

@@ -3,7 +3,7 @@
 use quorate_check::monitor::ViolationKind;
 use quorate_check::predicates::is_same_value;
 use quorate_core::ids::NodeId;
-use quorate_core::op::{Command, LogCommand, Response};
+use quorate_core::op::{Command, LogCommand};
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect as _;
@@ -15,7 +15,8 @@ use quorate_run::{FateRecord, Run, WriteFate};
 
 use super::attempt::arrivals;
 use super::{
-    Attempt, AttemptOutcome, Decider, Discard, DiscardCause, Judge, RequestOutcome, RequestProgress,
+    Answer, Attempt, AttemptOutcome, Decider, Discard, DiscardCause, Judge, RequestOutcome,
+    RequestProgress,
 };
 
 impl<'a> Judge<'a> {
@@ -100,7 +101,7 @@ impl<'a> Judge<'a> {
     ) -> AttemptOutcome {
         let tally = &view.tally;
         let state = tally.request.and_then(|id| self.run.request(id));
-        let answer = state.and_then(|state| state.answered);
+        let answer = state.as_ref().and_then(Answer::of_request);
         let conflict = self.conflict(tally, nearby);
         match AttemptOutcome::of_votes(view) {
             AttemptOutcome::Elected { .. } => AttemptOutcome::Elected {
@@ -109,9 +110,7 @@ impl<'a> Judge<'a> {
             _ if let Some(with) = conflict.and_then(|other| other.tally.subject.command()) => {
                 AttemptOutcome::Conflict { with }
             }
-            AttemptOutcome::Committed
-                if matches!(answer, Some((_, Response::Swapped { succeeded: false }))) =>
-            {
+            AttemptOutcome::Committed if answer == Some(Answer::NotSwapped) => {
                 AttemptOutcome::NotSwapped
             }
             _ if let Some(read) = request.filter(|_| !tally.subject.has_next_round())

@@ -1,11 +1,11 @@
 //! What a client knows about its request, which may be less than what really happened.
 
 use quorate_core::ids::ClientId;
-use quorate_core::op::{Command, Key, Response};
+use quorate_core::op::{Command, Key};
 use quorate_run::Run;
 use quorate_run::record::Operation;
 
-use super::missed_command;
+use super::{Answer, missed_command};
 
 /// What a client has concluded about a request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -47,22 +47,21 @@ impl ClientOutcome {
 
     /// Returns what a client concluded when it stopped waiting for `operation`.
     pub(crate) fn of_answer(run: &Run, operation: &Operation) -> ClientOutcome {
-        let Some((_, response)) = operation.answered else {
-            return ClientOutcome::Waiting { attempts: 1 };
-        };
+        let response = operation.answered.map(|(_, response)| response);
         let id = operation.id;
-        match (operation.command, response) {
-            (Command::Read { key }, Response::Done { value }) => {
+        match response.and_then(|response| Answer::new(operation.command, response)) {
+            None => ClientOutcome::Waiting { attempts: 1 },
+            Some(Answer::Acknowledged | Answer::Swapped) => ClientOutcome::Acknowledged,
+            Some(Answer::NotSwapped) => ClientOutcome::NotSwapped,
+            Some(Answer::Read { key, value }) => {
                 let missed = missed_command(run, operation);
                 ClientOutcome::Read { key, value, missed }
             }
-            (_, Response::Indeterminate) => match run.response_message(id.client, id.number) {
+            Some(Answer::Failed) => ClientOutcome::Failed,
+            Some(Answer::Unknown) => match run.response_message(id.client, id.number) {
                 Some(_) => ClientOutcome::NodeGaveUp,
                 None => ClientOutcome::TimedOut,
             },
-            (_, Response::Swapped { succeeded: false }) => ClientOutcome::NotSwapped,
-            (_, Response::Failed) => ClientOutcome::Failed,
-            _ => ClientOutcome::Acknowledged,
         }
     }
 }

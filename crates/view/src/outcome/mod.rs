@@ -10,11 +10,13 @@
 //! | What has become of this request, and why? | [`RequestOutcome`], or more briefly [`RequestSummary`] |
 //! | What do the votes that one node has counted amount to? | [`AttemptOutcome`] |
 //! | Can this side of the network serve requests? | [`Condition`] |
-//! | What does this client know? | [`ClientOutcome`] |
+//! | What does this client know? | [`ClientOutcome`], from the [`Answer`] that it has got |
 //!
-//! A request is judged first, and its attempts are then judged in the light of that outcome. Nothing is
-//! adjusted afterward.
+//! Each builds on the one before it: an [`Answer`] classifies a response, a [`RequestSummary`] adds the fate
+//! of the write, and a [`RequestOutcome`] adds the circumstances. The attempts of a request are then judged in
+//! the light of that outcome. Nothing is adjusted afterward.
 
+mod answer;
 mod attempt;
 mod attempt_judge;
 pub(crate) mod ballot;
@@ -37,6 +39,7 @@ use quorate_run::probe::{Diagnosis, diagnose};
 use quorate_run::tallies::Tallies;
 use quorate_run::{RequestState, Run};
 
+pub use answer::Answer;
 pub(crate) use attempt::AttemptState;
 pub use attempt::{Attempt, AttemptOutcome, Decider, Discard};
 pub use ballot::NoVote;

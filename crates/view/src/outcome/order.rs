@@ -3,11 +3,13 @@
 use std::cmp::Reverse;
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::op::{Command, Response};
+use quorate_core::op::Command;
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_protocol_api::writes::{LocateWrites as _, WriteStorage};
 use quorate_protocol_api::{PropertyId, Protocol as _};
 use quorate_run::{RequestState, Run, WriteFate, WritePosition};
+
+use super::Answer;
 
 /// Returns the step at which a request's client stopped waiting, if it has.
 pub(crate) fn response_step(run: &Run, request: &RequestState) -> Option<u64> {
@@ -17,13 +19,11 @@ pub(crate) fn response_step(run: &Run, request: &RequestState) -> Option<u64> {
 
 /// Returns the number of events after which a write was committed, or another request had succeeded.
 pub(crate) fn effect_step(run: &Run, request: &RequestState) -> Option<u64> {
-    match (request.fate, request.answered) {
+    match (request.fate, Answer::of_request(request)) {
         (Some(write), _) if matches!(write.fate, WriteFate::Committed | WriteFate::Lost) => {
             write.commit_step.or(Some(write.since_step))
         }
-        (None, Some((_, Response::Done { .. } | Response::Swapped { .. }))) => {
-            Some(response_step(run, request)? + 1)
-        }
+        (None, Some(answer)) if answer.is_served() => Some(response_step(run, request)? + 1),
         _ => None,
     }
 }
@@ -62,10 +62,6 @@ fn are_on_different_forks(requests: &[RequestState]) -> bool {
         .is_some_and(NodeSet::is_empty)
 }
 
-fn response(request: &RequestState) -> Option<Response> {
-    request.answered.map(|(_, response)| response)
-}
-
 /// Returns the number of events after which a request had taken effect or ended, or `None` if it
 /// is pending.
 pub(crate) fn settling_step(run: &Run, request: &RequestState) -> Option<u64> {
@@ -95,7 +91,7 @@ pub(crate) fn successors<'a>(
         own.is_some()
             && committed_position(other) > own
             && other.command.key() == request.command.key()
-            && response(other) != Some(Response::Swapped { succeeded: false })
+            && Answer::of_request(other) != Some(Answer::NotSwapped)
     })
 }
 

@@ -2,10 +2,11 @@
 
 use quorate_core::ids::ClientId;
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::op::{Command, Response};
+use quorate_core::op::Command;
 use quorate_protocol_api::inspect::Inspect as _;
 use quorate_run::{Run, WriteFate, WritePosition};
 
+use super::Answer;
 use super::doubt::latest_key;
 use super::order::{has_single_order, response_step};
 
@@ -43,7 +44,7 @@ impl WriteRemark {
         let fault_step = run.cursor().faults.last_change?.step;
         let was_open = response_step(run, &request).is_none_or(|step| step > fault_step)
             || write.since_step > fault_step + 1;
-        let is_told = matches!(request.answered, Some((_, Response::Failed)));
+        let is_told = Answer::of_request(&request) == Some(Answer::Failed);
         let is_unnoticed = write.fate == WriteFate::Discarded && was_open && !is_told;
         (is_unnoticed && run.doubt_about(&request).is_none()).then_some(
             WriteRemark::DiscardedUnnoticed {

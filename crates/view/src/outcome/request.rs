@@ -1,7 +1,7 @@
 //! Judges a request.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::op::{Command, RequestId, Response};
+use quorate_core::op::{Command, RequestId};
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::tally::TallyOutcome;
 use quorate_protocol_api::view_model::TallyView;
@@ -12,7 +12,8 @@ use quorate_run::record::TallyRecord;
 use quorate_run::{FateRecord, RequestState, Run, WriteFate, WritePosition};
 
 use super::{
-    Activity, Commit, DiscardCause, Judge, Reason, RequestProgress, first_round, missed_command,
+    Activity, Answer, Commit, DiscardCause, Judge, Reason, RequestProgress, RequestSummary,
+    first_round,
 };
 use crate::cluster::messages_since;
 use crate::lies::Lie;
@@ -29,7 +30,7 @@ pub struct RequestOutcome {
     pub component: usize,
     pub(crate) invoke_step: u64,
     /// The answer that a node has sent, even if it has not reached the client.
-    pub(crate) reply: Option<Response>,
+    pub(crate) reply: Option<Answer>,
     /// Whether the client is still waiting.
     pub(crate) is_awaited: bool,
     /// Whether the request gets no further until something is repaired.
@@ -64,8 +65,8 @@ impl RequestOutcome {
 
     /// Returns what a read has found, once its reply has been sent.
     pub(crate) fn value_read(&self) -> Option<Option<u32>> {
-        match (self.command, self.reply?) {
-            (Command::Read { .. }, Response::Done { value }) => Some(value),
+        match self.reply? {
+            Answer::Read { value, .. } => Some(value),
             _ => None,
         }
     }
@@ -127,6 +128,7 @@ impl<'a> Judge<'a> {
         Facts {
             run,
             state,
+            summary: RequestSummary::new(run, &state),
             component,
             side: components[component],
             tally,
@@ -140,6 +142,7 @@ impl<'a> Judge<'a> {
 struct Facts<'a> {
     run: &'a Run,
     state: RequestState,
+    summary: RequestSummary,
     component: usize,
     /// The nodes of `component`.
     side: NodeSet,
@@ -149,12 +152,8 @@ struct Facts<'a> {
 }
 
 impl Facts<'_> {
-    fn response(&self) -> Option<Response> {
-        self.state.answered.map(|(_, response)| response)
-    }
-
-    fn reply(&self) -> Option<Response> {
-        if let Some(answer) = self.response().filter(|it| *it != Response::Indeterminate) {
+    fn reply(&self) -> Option<Answer> {
+        if let Some(answer) = Answer::of_request(&self.state).filter(|it| *it != Answer::Unknown) {
             return Some(answer);
         }
         let since = self
@@ -162,13 +161,10 @@ impl Facts<'_> {
             .as_ref()
             .map_or(self.state.invoke_step, |view| view.step);
         let replies = messages_since(self.run, since).filter_map(|message| match message.body {
-            MessageBody::Response {
-                response: Response::Redirect(_) | Response::Busy,
-                ..
-            } => None,
             // A forged reply settles nothing unless the client believes it.
             MessageBody::Response { id, response } if id == self.state.id => {
-                Lie::of(self.run, message).is_none().then_some(response)
+                let answer = Answer::new(self.state.command, response)?;
+                Lie::of(self.run, message).is_none().then_some(answer)
             }
             _ => None,
         });
@@ -197,51 +193,47 @@ impl Facts<'_> {
             .then_some(doubt)
     }
 
+    /// Adds the circumstances to the request's summary.
     fn progress(&self) -> RequestProgress {
-        let Some(write) = self.state.fate else {
-            return self.progress_at_client();
-        };
-        match write.fate {
-            WriteFate::Pending => match self.progress_at_client() {
-                RequestProgress::Acknowledged { .. } if write.was_reverted => {
-                    let confirmations = self.confirmations(write.holders);
-                    RequestProgress::Reverted { confirmations }
-                }
-                progress => progress,
-            },
-            WriteFate::Committed => RequestProgress::Committed(self.commit(write)),
-            WriteFate::Discarded => RequestProgress::Discarded {
-                cause: self.discard_cause(write),
-                lacks_quorum: self.run.shortage_around(&self.state).is_some(),
-            },
-            WriteFate::Lost => RequestProgress::Lost,
-        }
-    }
+        use RequestSummary as Summary;
 
-    /// Returns the progress of a request that has no fate, or one that is pending.
-    fn progress_at_client(&self) -> RequestProgress {
         let has_fate = self.state.fate.is_some();
-        let obstacle = self.obstacle.clone();
-        match self.response() {
-            Some(Response::Done { value }) if !self.state.command.is_write() => {
-                let operation = self.run.operation(self.state.id);
-                let missed = operation.and_then(|read| missed_command(self.run, read));
-                RequestProgress::Read { value, missed }
+        let write = || self.state.fate.expect("only a fate leads to this summary");
+        match self.summary {
+            Summary::Pending | Summary::ChosenUnlearned if self.is_stuck => {
+                RequestProgress::Blocked(self.obstacle.clone())
             }
-            Some(Response::Swapped { succeeded: false }) if !has_fate => {
-                RequestProgress::Committed(Commit::NotSwapped)
+            Summary::Pending | Summary::ChosenUnlearned => {
+                RequestProgress::UnderWay(self.activity())
             }
-            Some(Response::Done { .. } | Response::Swapped { .. }) => {
+            Summary::PendingAfterTimeout
+            | Summary::PendingAfterFailure
+            | Summary::TimedOut
+            | Summary::Unknown => RequestProgress::TimedOut {
+                obstacle: self.obstacle.clone(),
+                has_fate,
+                is_reported_failed: self.summary == Summary::PendingAfterFailure,
+            },
+            Summary::Acknowledged | Summary::AcknowledgedEarly | Summary::NotSwappedEarly => {
                 RequestProgress::Acknowledged { has_fate }
             }
-            Some(Response::Failed) if !has_fate => RequestProgress::Failed,
-            Some(response) => RequestProgress::TimedOut {
-                obstacle,
-                has_fate,
-                is_reported_failed: response == Response::Failed,
+            Summary::Reverted => RequestProgress::Reverted {
+                confirmations: self.confirmations(write().holders),
             },
-            None if self.is_stuck => RequestProgress::Blocked(obstacle),
-            None => RequestProgress::UnderWay(self.activity()),
+            Summary::Committed
+            | Summary::CommittedAfterRevert
+            | Summary::CommittedAfterTimeout
+            | Summary::CommittedAfterFailure => RequestProgress::Committed(self.commit(write())),
+            Summary::NotSwapped => RequestProgress::Committed(Commit::NotSwapped),
+            Summary::Discarded
+            | Summary::DiscardedAfterTimeout
+            | Summary::DiscardedAfterFailure => RequestProgress::Discarded {
+                cause: self.discard_cause(write()),
+                lacks_quorum: self.run.shortage_around(&self.state).is_some(),
+            },
+            Summary::Failed => RequestProgress::Failed,
+            Summary::Lost | Summary::LostNotSwapped => RequestProgress::Lost,
+            Summary::Read { value, missed } => RequestProgress::Read { value, missed },
         }
     }
 
@@ -290,7 +282,7 @@ impl Facts<'_> {
     }
 
     fn discard_cause(&self, write: FateRecord) -> DiscardCause {
-        let has_failed = self.response() == Some(Response::Failed);
+        let has_failed = self.summary == RequestSummary::DiscardedAfterFailure;
         let is_plain = matches!(self.state.command, Command::Write { .. });
         let refusal = self.run.protocol().info().refusal_reason;
         let tally = self.tally.as_ref().map(|view| &view.tally);
@@ -316,9 +308,6 @@ impl Facts<'_> {
     }
 
     fn commit(&self, write: FateRecord) -> Commit {
-        if self.response() == Some(Response::Swapped { succeeded: false }) {
-            return Commit::NotSwapped;
-        }
         if let Some(risk) = self.risk_of_loss(write.holders) {
             return risk;
         }
@@ -327,8 +316,8 @@ impl Facts<'_> {
             view.tally.outcome == TallyOutcome::Committed && view.tally.yes.len() > 1
         });
         match quorum {
-            _ if self.response() == Some(Response::Indeterminate) => Commit::AfterTimeout,
-            _ if self.response() == Some(Response::Failed) => Commit::ReportedFailed,
+            _ if self.summary == RequestSummary::CommittedAfterTimeout => Commit::AfterTimeout,
+            _ if self.summary == RequestSummary::CommittedAfterFailure => Commit::ReportedFailed,
             Some(view)
                 if let Some(later) = self.run.deciding_entry(&view.tally, view.step)
                     && let Some(command) = later.tally.subject.command() =>

@@ -1,9 +1,9 @@
-//! The outcome of a request in a few words, which is cheap enough to find for every recent request.
+//! Classifies a request by its fate and its answer. That is cheap enough to do for every recent request.
 
-use quorate_core::op::{RequestId, Response};
+use quorate_core::op::{Command, RequestId};
 use quorate_run::{RequestState, Run, WriteFate};
 
-use super::{RequestOutcome, RequestProgress, missed_command};
+use super::{Answer, ClientOutcome, RequestOutcome, RequestProgress};
 
 /// What has become of a request, and what its client has concluded if that differs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -25,9 +25,14 @@ pub enum RequestSummary {
     CommittedAfterFailure,
     /// The comparison of a compare-and-set has failed.
     NotSwapped,
+    /// The client was told that the comparison failed, but its request is not committed yet.
+    NotSwappedEarly,
     /// The write can no longer take effect, and its client is still waiting.
     Discarded,
     DiscardedAfterTimeout,
+    /// The write can no longer take effect, and its client was told so.
+    DiscardedAfterFailure,
+    /// The client was told that a request has failed whose fate is not tracked.
     Failed,
     /// The write was acknowledged, and then destroyed.
     Lost,
@@ -40,65 +45,79 @@ pub enum RequestSummary {
     Acknowledged,
     Read {
         value: Option<u32>,
-        is_stale: bool,
+        /// The write or read that shows the value to be stale, if there is one.
+        missed: Option<Command>,
     },
 }
 
 impl RequestSummary {
-    /// Summarizes `request`. `shown` is its full outcome, if the screen is about it.
-    pub(crate) fn new(
+    pub(crate) fn new(run: &Run, request: &RequestState) -> RequestSummary {
+        let Some(write) = request.fate else {
+            return RequestSummary::without_fate(run, request);
+        };
+        match (write.fate, Answer::of_request(request)) {
+            (WriteFate::Pending, answer) => match answer {
+                None => RequestSummary::Pending,
+                Some(Answer::Unknown) => RequestSummary::PendingAfterTimeout,
+                Some(Answer::Failed) => RequestSummary::PendingAfterFailure,
+                Some(_) if write.was_reverted => RequestSummary::Reverted,
+                Some(Answer::NotSwapped) => RequestSummary::NotSwappedEarly,
+                Some(_) => RequestSummary::AcknowledgedEarly,
+            },
+            (WriteFate::Committed, answer) => match answer {
+                Some(Answer::NotSwapped) => RequestSummary::NotSwapped,
+                Some(Answer::Unknown) => RequestSummary::CommittedAfterTimeout,
+                Some(Answer::Failed) => RequestSummary::CommittedAfterFailure,
+                _ if write.was_reverted => RequestSummary::CommittedAfterRevert,
+                _ => RequestSummary::Committed,
+            },
+            (WriteFate::Discarded, None) => RequestSummary::Discarded,
+            (WriteFate::Discarded, Some(Answer::Failed)) => RequestSummary::DiscardedAfterFailure,
+            (WriteFate::Discarded, Some(_)) => RequestSummary::DiscardedAfterTimeout,
+            (WriteFate::Lost, Some(Answer::NotSwapped)) => RequestSummary::LostNotSwapped,
+            (WriteFate::Lost, _) => RequestSummary::Lost,
+        }
+    }
+
+    /// Summarizes a read, or a write whose fate is not tracked, by what its client has concluded.
+    fn without_fate(run: &Run, request: &RequestState) -> RequestSummary {
+        let operation = request.answered.and_then(|_| run.operation(request.id));
+        let Some(operation) = operation else {
+            return RequestSummary::Pending;
+        };
+        match ClientOutcome::of_answer(run, operation) {
+            ClientOutcome::Read { value, missed, .. } => RequestSummary::Read { value, missed },
+            ClientOutcome::NotSwapped => RequestSummary::NotSwapped,
+            ClientOutcome::Failed => RequestSummary::Failed,
+            ClientOutcome::TimedOut => RequestSummary::TimedOut,
+            ClientOutcome::NodeGaveUp => RequestSummary::Unknown,
+            ClientOutcome::Idle | ClientOutcome::Waiting { .. } => RequestSummary::Pending,
+            _ => RequestSummary::Acknowledged,
+        }
+    }
+
+    /// Returns the summary that the row of requests gives. `shown` is the request's full outcome, if the screen
+    /// is about it, and the row must not get ahead of that.
+    pub(crate) fn for_row(
         run: &Run,
         request: &RequestState,
         shown: Option<&RequestOutcome>,
     ) -> RequestSummary {
-        if shown.is_some_and(|it| matches!(it.progress, RequestProgress::NotShownYet(_))) {
-            return RequestSummary::Pending;
-        }
-        let response = request.answered.map(|(_, response)| response);
-        let is_not_swapped = response == Some(Response::Swapped { succeeded: false });
-        let was_reverted = request.fate.is_some_and(|write| write.was_reverted);
         let is_chosen = || {
             let choice = run.cursor().monitor.unlearned_choice();
             choice.is_some_and(|(_, it)| it.value.request == Some(request.id))
         };
-        match (request.write_fate(), response) {
-            (Some(WriteFate::Lost), _) if is_not_swapped => RequestSummary::LostNotSwapped,
-            (Some(WriteFate::Lost), _) => RequestSummary::Lost,
-            _ if is_not_swapped => RequestSummary::NotSwapped,
-            (Some(WriteFate::Committed), response) => match response {
-                Some(Response::Indeterminate) => RequestSummary::CommittedAfterTimeout,
-                Some(Response::Failed) => RequestSummary::CommittedAfterFailure,
-                _ if was_reverted => RequestSummary::CommittedAfterRevert,
-                _ => RequestSummary::Committed,
-            },
-            (Some(WriteFate::Pending), _) if is_chosen() => RequestSummary::ChosenUnlearned,
-            (Some(WriteFate::Pending), Some(response)) => match response {
-                Response::Indeterminate => RequestSummary::PendingAfterTimeout,
-                Response::Failed => RequestSummary::PendingAfterFailure,
-                _ if was_reverted => RequestSummary::Reverted,
-                _ => RequestSummary::AcknowledgedEarly,
-            },
-            (Some(WriteFate::Pending) | None, None) => RequestSummary::Pending,
-            (_, Some(Response::Failed)) => RequestSummary::Failed,
-            (Some(WriteFate::Discarded), Some(_)) => RequestSummary::DiscardedAfterTimeout,
-            (Some(WriteFate::Discarded), None) => RequestSummary::Discarded,
-            (None, Some(Response::Indeterminate)) => {
-                match run.response_message(request.id.client, request.id.number) {
-                    Some(_) => RequestSummary::Unknown,
-                    None => RequestSummary::TimedOut,
-                }
-            }
-            (None, Some(Response::Done { value })) if !request.command.is_write() => {
-                let read = run.operation(request.id);
-                let is_stale = read.is_some_and(|read| missed_command(run, read).is_some());
-                RequestSummary::Read { value, is_stale }
-            }
-            (None, Some(_)) => RequestSummary::Acknowledged,
+        if shown.is_some_and(|it| matches!(it.progress, RequestProgress::NotShownYet(_))) {
+            RequestSummary::Pending
+        } else if request.write_fate() == Some(WriteFate::Pending) && is_chosen() {
+            RequestSummary::ChosenUnlearned
+        } else {
+            RequestSummary::new(run, request)
         }
     }
 
     pub(crate) fn of_id(run: &Run, id: RequestId) -> Option<RequestSummary> {
-        Some(RequestSummary::new(run, &run.request(id)?, None))
+        Some(RequestSummary::new(run, &run.request(id)?))
     }
 
     pub fn is_committed(self) -> bool {
@@ -118,6 +137,7 @@ impl RequestSummary {
                 self,
                 RequestSummary::Acknowledged
                     | RequestSummary::NotSwapped
+                    | RequestSummary::NotSwappedEarly
                     | RequestSummary::Read { .. }
             )
     }
@@ -128,6 +148,7 @@ impl RequestSummary {
             self,
             RequestSummary::Discarded
                 | RequestSummary::DiscardedAfterTimeout
+                | RequestSummary::DiscardedAfterFailure
                 | RequestSummary::Failed
         )
     }

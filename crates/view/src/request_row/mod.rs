@@ -8,15 +8,15 @@ use std::collections::BTreeSet;
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::NodeSet;
-use quorate_core::op::{Command, RequestId, Response};
+use quorate_core::op::{Command, RequestId};
 use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_run::{RequestState, Run};
 
-use crate::outcome::RequestSummary;
 use crate::outcome::order::{
     committed_position, effect_step, has_single_order, holders, successors,
 };
+use crate::outcome::{Answer, RequestSummary};
 use crate::spotlight::Spotlight;
 pub use rewind::{is_settled, rewind_to_outcome};
 
@@ -36,8 +36,8 @@ pub struct RequestRow {
 pub struct RequestEntry {
     pub id: RequestId,
     pub command: Command,
-    /// The response that the client has got or assumed, or `None` while it is waiting.
-    pub response: Option<Response>,
+    /// What the client has concluded, or `None` while it is waiting.
+    pub answer: Option<Answer>,
     pub outcome: RequestSummary,
     /// The nodes, running or not, whose value is that of this plain write.
     pub holders: NodeSet,
@@ -99,18 +99,18 @@ impl RequestRow {
                 .find(|doubt| doubt.request == Some(request.id));
             let holders = holders(run, request, &recent);
             let is_current = !holders.is_empty() && successors(request, &recent).next().is_none();
-            let response = request.answered.map(|(_, response)| response);
-            let outcome = RequestSummary::new(run, request, spotlight.request(request.id));
+            let answer = Answer::of_request(request);
+            let outcome = RequestSummary::for_row(run, request, spotlight.request(request.id));
             RequestEntry {
                 id: request.id,
                 command: request.command,
-                response,
+                answer,
                 outcome,
                 holders,
                 visible_on: holders.difference(crashed),
                 unaware: doubt.map_or(NodeSet::EMPTY, |doubt| doubt.unaware),
-                tone: match (doubt, response) {
-                    (Some(_), None | Some(Response::Indeterminate)) => EntryTone::Pending,
+                tone: match (doubt, answer) {
+                    (Some(_), None | Some(Answer::Unknown)) => EntryTone::Pending,
                     _ => EntryTone::of(outcome, is_current),
                 },
                 cluster_size: run.protocol().size(),
@@ -153,8 +153,12 @@ impl EntryTone {
             _ if outcome.is_committed() && is_current => EntryTone::Current,
             _ if outcome.is_committed() => EntryTone::Done,
             _ if outcome.has_failed() || outcome.is_lost() => EntryTone::Failed,
-            RequestSummary::Acknowledged | RequestSummary::NotSwapped => EntryTone::Done,
-            RequestSummary::Read { is_stale: true, .. } => EntryTone::Failed,
+            RequestSummary::Acknowledged
+            | RequestSummary::NotSwapped
+            | RequestSummary::NotSwappedEarly => EntryTone::Done,
+            RequestSummary::Read {
+                missed: Some(_), ..
+            } => EntryTone::Failed,
             RequestSummary::Read { .. } => EntryTone::Read,
             _ => EntryTone::Pending,
         }

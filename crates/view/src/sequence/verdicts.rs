@@ -6,7 +6,7 @@ use std::rc::Rc;
 use quorate_core::ids::{Endpoint, EndpointSet, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_core::op::{Command, LogCommand, RequestId, Response};
+use quorate_core::op::{Command, LogCommand, RequestId};
 use quorate_protocol_api::ProtocolEvent;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::tally::{Requirement, Subject, Tally, VoteKind};
@@ -350,7 +350,9 @@ impl StoryBuilder {
             return;
         }
         // A node that knows the only value of a key refuses a write without asking anyone.
-        if info.has_write_once_keys && matches!(operation.answered, Some((_, Response::Failed))) {
+        if info.has_write_once_keys
+            && ClientOutcome::of_answer(context.run, operation) == ClientOutcome::Failed
+        {
             return;
         }
         let has_verdict = self.any_story_of(operation.id, |story| story.verdict.is_some());

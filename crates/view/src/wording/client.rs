@@ -1,23 +1,23 @@
 //! Describes what a client knows, for its card and for the captions.
 
-use quorate_core::i18n::format_assignment;
 use quorate_core::ids::ClientId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::Command;
 
 use super::{ResultText, Tone, request_name};
-use crate::outcome::ClientOutcome;
+use crate::outcome::{Answer, ClientOutcome};
 
 impl ClientOutcome {
     /// Returns the words on the client's card.
     pub fn result(self) -> ResultText {
+        let plain = |answer: Answer| (vec![answer.name()], answer.tone());
         let unknown = |cause| {
-            vec![
-                cause,
-                msg!("client.outcome_unknown"),
-                msg!("client.outcome_unknown.short"),
-            ]
+            let short = msg!("client.outcome_unknown.short");
+            (
+                vec![cause, Answer::Unknown.name(), short],
+                Answer::Unknown.tone(),
+            )
         };
         let (text, tone) = match self {
             ClientOutcome::Idle => (vec![msg!("client.idle")], Tone::Neutral),
@@ -28,10 +28,7 @@ impl ClientOutcome {
             }
             ClientOutcome::Acknowledged => (vec![msg!("client.ok")], Tone::Decided),
             ClientOutcome::Read { key, value, missed } => {
-                let result = match value {
-                    Some(value) => msg!("value.text", text = format_assignment(key, value)),
-                    None => msg!("client.no_value"),
-                };
+                let result = Answer::Read { key, value }.name();
                 match missed {
                     Some(_) => {
                         let stale = match value {
@@ -40,14 +37,13 @@ impl ClientOutcome {
                         };
                         (vec![stale, result], Tone::Failed)
                     }
-                    None => (vec![result], Tone::Decided),
+                    None => plain(Answer::Read { key, value }),
                 }
             }
-            ClientOutcome::NotSwapped | ClientOutcome::Failed => {
-                (vec![msg!("client.failed")], Tone::Failed)
-            }
-            ClientOutcome::TimedOut => (unknown(msg!("client.timed_out")), Tone::Pending),
-            ClientOutcome::NodeGaveUp => (unknown(msg!("client.node_gave_up")), Tone::Pending),
+            ClientOutcome::NotSwapped => plain(Answer::NotSwapped),
+            ClientOutcome::Failed => plain(Answer::Failed),
+            ClientOutcome::TimedOut => unknown(msg!("client.timed_out")),
+            ClientOutcome::NodeGaveUp => unknown(msg!("client.node_gave_up")),
         };
         ResultText { text, tone }
     }

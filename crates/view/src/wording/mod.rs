@@ -5,6 +5,7 @@
 //! Nothing here looks at the run, so the words cannot claim more than the outcome does.
 
 mod advice;
+mod answer;
 pub(crate) mod attempt;
 mod client;
 pub(crate) mod obstacle;

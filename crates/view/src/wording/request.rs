@@ -15,7 +15,7 @@ use super::votes::{counted_part, describe_votes, threshold};
 use super::voting::{describe_phase, describe_vote};
 use super::{Clause, ResultText, Statement, Tone, Vocabulary, Wordings, request_name};
 use crate::outcome::{
-    Activity, Commit, DiscardCause, Reason, RequestOutcome, RequestProgress, Severity,
+    Activity, Answer, Commit, DiscardCause, Reason, RequestOutcome, RequestProgress, Severity,
 };
 
 impl RequestOutcome {
@@ -65,6 +65,14 @@ impl RequestOutcome {
         }
     }
 
+    /// Returns the color of the arrow that carries `response` to the client, which is that of the client's card.
+    pub(crate) fn reply_tone(&self, response: Option<Response>) -> Tone {
+        match response.and_then(|response| Answer::new(self.command, response)) {
+            _ if self.is_stale_read() => Tone::Failed,
+            answer => answer.map_or(Tone::Open, Answer::tone),
+        }
+    }
+
     /// Returns what stands in place of a count if no node has counted for the request, or `None` if
     /// there is nothing to say yet.
     pub(crate) fn uncounted_result(&self, vocabulary: &Vocabulary) -> Option<ResultText> {
@@ -85,10 +93,11 @@ impl RequestOutcome {
                 };
                 (describe_read(self.command, value, is_stale), tone)
             }
-            (Some(Response::Done { .. } | Response::Swapped { succeeded: true }), _) => {
+            (Some(Answer::Acknowledged | Answer::Swapped), _) => {
                 (vec![msg!("flow.result.acknowledged")], Tone::Neutral)
             }
-            (Some(Response::Failed | Response::Swapped { .. }), _) => {
+            (Some(answer @ Answer::NotSwapped), _) => (vec![answer.name()], answer.tone()),
+            (Some(Answer::Failed), _) => {
                 let wordings = refusal.into_iter().chain([msg!("flow.result.refused")]);
                 (wordings.collect(), Tone::Failed)
             }

@@ -2,9 +2,8 @@
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_core::op::Response;
 
-use crate::outcome::RequestSummary;
+use crate::outcome::{Answer, RequestSummary};
 use crate::request_row::{EntryTone, RequestEntry, RequestRow};
 
 impl RequestRow {
@@ -50,9 +49,9 @@ impl RequestEntry {
 
     /// Gives only what the client knows about a write in doubt.
     fn doubt(&self) -> LocalizedMsg {
-        let outcome = match self.response {
+        let outcome = match self.answer {
             None => return msg!("stage.verdict.in_doubt"),
-            Some(Response::Indeterminate) => msg!("requests.timed_out"),
+            Some(Answer::Unknown) => msg!("requests.timed_out"),
             Some(_) => self.describe_outcome(),
         };
         msg!(
@@ -80,16 +79,18 @@ impl RequestEntry {
             RequestSummary::CommittedAfterFailure => {
                 msg!("requests.despite_failure", fate = decided)
             }
-            RequestSummary::NotSwapped => msg!("message.not_swapped"),
+            RequestSummary::NotSwapped | RequestSummary::NotSwappedEarly => {
+                msg!("message.not_swapped")
+            }
             RequestSummary::Discarded => msg!("stage.verdict.discarded"),
             RequestSummary::DiscardedAfterTimeout => msg!("requests.discarded_unnoticed"),
-            RequestSummary::Failed => msg!("client.failed"),
+            RequestSummary::DiscardedAfterFailure | RequestSummary::Failed => msg!("client.failed"),
             RequestSummary::Lost => msg!("requests.lost"),
             RequestSummary::LostNotSwapped => msg!("requests.lost.not_swapped"),
             RequestSummary::Unknown => msg!("client.outcome_unknown"),
             RequestSummary::TimedOut => msg!("requests.timed_out"),
             RequestSummary::Acknowledged => msg!("client.ok"),
-            RequestSummary::Read { value, is_stale } => describe_read(value, is_stale),
+            RequestSummary::Read { value, missed } => describe_read(value, missed.is_some()),
         }
     }
 }

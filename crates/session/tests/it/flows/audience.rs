@@ -9,7 +9,7 @@ use quorate_core::op::{Command, Key, Response};
 use quorate_protocol_api::Protocol as _;
 use quorate_run::Run;
 use quorate_session::ActiveRun;
-use quorate_view::outcome::{AttemptOutcome, Severity, SideAvailability};
+use quorate_view::outcome::{Answer, AttemptOutcome, Severity, SideAvailability};
 use quorate_view::request_row::{EntryTone, RequestRow};
 use quorate_view::sequence::{Detail, sequence};
 use quorate_view::wording::Tone;
@@ -99,8 +99,8 @@ impl Audience {
             let holders: NodeSet = nodes
                 .filter(|node| value_of(run, *node) == Some(operation.command))
                 .collect();
-            if (entry.command, entry.response, entry.holders)
-                != (operation.command, response, holders)
+            let answer = response.and_then(|response| Answer::new(operation.command, response));
+            if (entry.command, entry.answer, entry.holders) != (operation.command, answer, holders)
             {
                 return Err(format!("{entry:?} stands for {operation:?} on {holders:?}"));
             }
@@ -128,8 +128,10 @@ impl Audience {
             if entry.outcome.has_failed() {
                 self.impossible.entry(entry.command).or_insert(applied);
             }
-            let has_succeeded = matches!(entry.response, Some(Response::Done { .. }))
-                || entry.outcome.is_committed();
+            let has_succeeded = matches!(
+                entry.answer,
+                Some(Answer::Acknowledged | Answer::Read { .. })
+            ) || entry.outcome.is_committed();
             if self
                 .impossible
                 .get(&entry.command)
