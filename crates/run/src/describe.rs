@@ -56,7 +56,7 @@ pub fn describe_response(response: Response, request_command: Option<Command>) -
             message_report!(Rejection, None, "message.not_swapped")
         }
         Response::Failed => message_report!(Rejection, None, "message.failed"),
-        Response::Indeterminate => message_report!(Rejection, None, "message.outcome_unknown"),
+        Response::Indeterminate => message_report!(Deferral, None, "message.outcome_unknown"),
     }
 }
 

@@ -59,7 +59,7 @@ pub enum MessageKind {
     /// A yes vote, an acknowledgment or a successful response.
     Ack,
     Rejection,
-    /// Tells a client to try again later or elsewhere.
+    /// Gives a client no result: it should try again later or elsewhere, or the outcome is unknown.
     Deferral,
     /// Information that needs no vote, such as a heartbeat or a decision.
     Notice,

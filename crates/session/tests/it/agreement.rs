@@ -1,7 +1,8 @@
 //! Plays random runs, and checks that the sentence, the counts in each layout, the clients' cards, the row
 //! of requests, the sequence diagram and the captions say the same about each write.
 //!
-//! The check reads the English words as a user would, and does not ask the code that chose them.
+//! The check reads the English words as a user would, and does not ask the code that chose them. It also
+//! compares the colors in which an answer appears.
 
 use std::collections::BTreeSet;
 
@@ -19,10 +20,13 @@ use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::Scenario;
 use quorate_test_support::random_actions::{OUTAGES, REQUESTS, RandomActions};
 use quorate_test_support::{install_python, millis, open_scenario, par_map, tier};
+use quorate_view::count::Passage;
+use quorate_view::outcome::Answer;
 use quorate_view::protocol_choices::protocol_choices;
 use quorate_view::sequence::{Detail, sequence};
 use quorate_view::spotlight::UserChoice;
 use quorate_view::status::{Reader, status};
+use quorate_view::wording::Tone;
 use quorate_view::{ClusterView, NarrationStop, narrate, probed_cluster_view};
 
 const ACTIONS_PER_RUN: usize = 8;
@@ -180,8 +184,10 @@ fn check_run(scenario: &Scenario) -> Result<BTreeSet<(String, Claim)>, String> {
             node: node.map(NodeId),
             recipient: node.map(NodeId),
         };
-        let statements = read_screen(&run, &probed_cluster_view(&run, choice), &captions);
-        compare(&statements).map_err(|error| {
+        let cluster = probed_cluster_view(&run, choice);
+        let statements = read_screen(&run, &cluster, &captions);
+        let agreement = compare(&statements).and_then(|()| compare_tones(&run, &cluster));
+        agreement.map_err(|error| {
             let file = serde_json::json!(run.scenario());
             format!("{error}\n  at {:?} with {choice:?} in {file}", position.at)
         })?;
@@ -207,6 +213,33 @@ fn compare(statements: &[Statement]) -> Result<(), String> {
             && counts().all(|count| count.votes != own.votes)
         {
             return Err(format!("{own:?}\n  has other votes than {count:?}"));
+        }
+    }
+    Ok(())
+}
+
+/// Checks that the arrow of a delivered reply has the color of its client's card, and of its pill in the client
+/// history. A pill does not show that a read is stale or that a write is in conflict.
+fn compare_tones(run: &Run, cluster: &ClusterView) -> Result<(), String> {
+    let history = run.history(usize::MAX);
+    for (side, scene) in cluster.spotlight.scenes.iter().enumerate() {
+        let edges = cluster.chart(side).and_then(|chart| chart.request);
+        let Some((edges, id)) = edges.zip(scene.request()) else {
+            continue;
+        };
+        // The card is about the client's latest request.
+        let latest = history.iter().rfind(|it| it.client == id.client);
+        let latest = latest.filter(|it| it.number == id.number);
+        let Some(answer) = latest.and_then(Answer::of_operation) else {
+            continue;
+        };
+        let card = cluster.clients[id.client.index()].outcome.result();
+        if edges.reply == Passage::Delivered && edges.reply_tone != card.tone {
+            let arrow = edges.reply_tone;
+            return Err(format!("the arrow is {arrow:?} beside {card:?}"));
+        }
+        if answer.tone() != Tone::Decided && answer.tone() != card.tone {
+            return Err(format!("the history has {answer:?} beside {card:?}"));
         }
     }
     Ok(())

@@ -3,7 +3,7 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_core::op::{Command, Response};
+use quorate_core::op::Command;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::tally::Subject;
 use quorate_protocol_api::view_model::{Counting, RoleKind};
@@ -155,7 +155,7 @@ impl<'a> ChartBuilder<'a> {
                 if let Some(response) = delivered.filter(|_| label.is_empty()) {
                     label.push(describe_response(response, Some(request.outcome.command)).label);
                 }
-                (traffic.reply, label, reply_tone(response))
+                (traffic.reply, label, request.outcome.reply_tone(response))
             }
         };
         RequestEdges {
@@ -331,13 +331,5 @@ impl<'a> ChartBuilder<'a> {
         let lacks_leader =
             self.cluster.has_leader && !collector.is_some_and(|node| self.leads(node));
         is_honest && (lacks_leader || request.is_stuck || request.is_over())
-    }
-}
-
-fn reply_tone(response: Option<Response>) -> Tone {
-    match response {
-        None => Tone::Open,
-        Some(Response::Done { .. } | Response::Swapped { succeeded: true }) => Tone::Decided,
-        Some(_) => Tone::Failed,
     }
 }
