@@ -1,16 +1,19 @@
 //! The vote tally of a node that is collecting a quorum, with one cell per voter.
 
-use quorate_core::i18n::{Lang, TextKey, render, render_capitalized, t};
+use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::ids::NodeId;
 use quorate_core::key;
-use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::tally::Requirement;
+use quorate_view::outcome::VoterState;
 use quorate_view::{ClusterView, NodeDetail, TallyView};
 use yew::prelude::*;
 
+use super::tone_class;
+
 pub(crate) fn vote_tally(view: &TallyView, cluster: &ClusterView, lang: Lang) -> Html {
     let cell = |node: NodeId| {
-        let (class, key) = vote_status(view, cluster, node);
+        let (key, tone) = VoterState::new(cluster, view, node).label();
+        let class = tone_class(tone);
         html! { <li key={node.0} {class}><b>{ node.display_number() }</b>{ t(lang, key) }
             if is_byzantine(cluster, node) {
                 <i>{ t(lang, key!("stage.equivocates")) }</i>
@@ -41,22 +44,4 @@ pub(crate) fn vote_tally(view: &TallyView, cluster: &ClusterView, lang: Lang) ->
 fn is_byzantine(cluster: &ClusterView, node: NodeId) -> bool {
     let node = cluster.nodes.get(node.index());
     node.is_some_and(NodeDetail::is_byzantine)
-}
-
-/// Returns the CSS class and label for a node's vote, or for the reason that none is expected.
-fn vote_status(view: &TallyView, cluster: &ClusterView, node: NodeId) -> (&'static str, TextKey) {
-    let status = cluster.nodes.get(node.index()).map(|node| node.status);
-    let tally = &view.tally;
-    match status {
-        _ if tally.yes.contains(node) && tally.requirement == Requirement::Unknown => {
-            ("success", key!("vote_state.replied"))
-        }
-        _ if tally.yes.contains(node) => ("success", key!("vote_state.yes")),
-        _ if tally.no.contains(node) => ("danger", key!("vote_state.no")),
-        _ if view.possible.contains(node) => ("pending", key!("vote_state.asked")),
-        Some(NodeStatus::Down) => ("unavailable", key!("vote_state.down")),
-        Some(NodeStatus::Paused) => ("unavailable", key!("vote_state.paused")),
-        _ if cluster.is_partitioned() => ("unavailable", key!("vote_state.cut_off")),
-        _ => ("unavailable", key!("vote_state.silent")),
-    }
 }

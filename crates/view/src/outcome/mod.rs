@@ -9,6 +9,7 @@
 //! |---|---|
 //! | What has become of this request, and why? | [`RequestOutcome`], or more briefly [`RequestSummary`] |
 //! | What do the votes that one node has counted amount to? | [`AttemptOutcome`] |
+//! | What has become of this node's vote? | [`VoterState`] |
 //! | Can this side of the network serve requests? | [`Condition`] |
 //! | What does this client know? | [`ClientOutcome`], from the [`Answer`] that it has got |
 //!
@@ -34,6 +35,7 @@ mod request;
 mod side;
 mod stale_read;
 mod summary;
+mod voter;
 
 use quorate_run::probe::{Diagnosis, diagnose};
 use quorate_run::tallies::Tallies;
@@ -54,6 +56,7 @@ pub(crate) use side::Assessor;
 pub use side::{Condition, SideAvailability, Spread, StaleLeader};
 pub(crate) use stale_read::missed_command;
 pub use summary::RequestSummary;
+pub use voter::{Absence, VoterState};
 
 /// Decides the outcomes of requests and attempts at a run's cursor.
 #[derive(Clone, Copy)]

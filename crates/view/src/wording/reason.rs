@@ -8,7 +8,7 @@ use quorate_run::properties::violations::describe_value;
 use super::votes::{counted_part, describe_votes, quorum_name, threshold};
 use super::{Clause, Vocabulary, request_name, sentences};
 use crate::outcome::{
-    Contrast, Evidence, MinorityEnding, Reason, RequestOutcome, RequestProgress, Severity,
+    Absence, Contrast, Evidence, MinorityEnding, Reason, RequestOutcome, RequestProgress, Severity,
     StaleLeader, WriteRemark,
 };
 
@@ -41,14 +41,9 @@ impl RequestOutcome {
                     )
                 }
             }
-            Reason::OthersDown(count) => {
-                describe_missing(msg!("reason.missing.down", count = count), tally?, request)?
+            Reason::OthersAbsent(absence, count) => {
+                describe_missing(describe_absence(absence, count), tally?, request)?
             }
-            Reason::OthersCutOff(count) => describe_missing(
-                msg!("reason.missing.cut_off", count = count),
-                tally?,
-                request,
-            )?,
             Reason::VotersDown(nodes) => {
                 let votes = describe_votes(tally?);
                 msg!(
@@ -142,6 +137,15 @@ impl RequestOutcome {
             return None;
         };
         Some(describe_value(self.command.key()?, value))
+    }
+}
+
+/// Begins a sentence with the voters that a fault keeps away, such as "With 2 nodes down".
+fn describe_absence(absence: Absence, count: u8) -> LocalizedMsg {
+    match absence {
+        Absence::Down => msg!("reason.missing.down", count = count),
+        Absence::Paused => msg!("reason.missing.paused", count = count),
+        Absence::CutOff => msg!("reason.missing.cut_off", count = count),
     }
 }
 

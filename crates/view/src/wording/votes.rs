@@ -5,6 +5,25 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::tally::{Count, JointKind, Requirement, Subject, Tally};
 
+use super::Tone;
+use crate::outcome::{Absence, VoterState};
+
+impl VoterState {
+    /// Returns the word for a node's vote, or for the reason that none is expected, and its color.
+    pub fn label(self) -> (TextKey, Tone) {
+        match self {
+            VoterState::Yes => (key!("vote_state.yes"), Tone::Reached),
+            VoterState::Replied => (key!("vote_state.replied"), Tone::Reached),
+            VoterState::No => (key!("vote_state.no"), Tone::Failed),
+            VoterState::Asked => (key!("vote_state.asked"), Tone::Open),
+            VoterState::Absent(Absence::Down) => (key!("vote_state.down"), Tone::Neutral),
+            VoterState::Absent(Absence::Paused) => (key!("vote_state.paused"), Tone::Neutral),
+            VoterState::Absent(Absence::CutOff) => (key!("vote_state.cut_off"), Tone::Neutral),
+            VoterState::Silent => (key!("vote_state.silent"), Tone::Neutral),
+        }
+    }
+}
+
 /// Returns the yes votes with the noun for what they are, such as "3 of 5 votes".
 pub(crate) fn describe_votes(tally: &Tally) -> LocalizedMsg {
     match joint_kind(tally) {

@@ -20,4 +20,5 @@ mod spacetime;
 mod status_line;
 mod tallies;
 mod v1_assertions;
+mod voters;
 mod write_status;

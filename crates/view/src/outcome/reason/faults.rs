@@ -11,6 +11,7 @@ use quorate_run::{RequestState, Run};
 use super::Reason;
 use crate::DeliveryStatus;
 use crate::cluster::messages_since;
+use crate::outcome::Absence;
 use crate::outcome::attempt_judge::has_collector_crashed;
 
 pub(super) fn interrupted_count(
@@ -108,21 +109,11 @@ pub(super) fn voters_down(run: &Run, view: &TallyView) -> Option<Reason> {
     (!nodes.is_empty()).then_some(Reason::VotersDown(nodes))
 }
 
-/// Explains too few votes, if every other voter is down, or every other voter is cut off.
+/// Explains too few votes, if the same kind of fault keeps away every other voter.
 pub(super) fn missing_voters(run: &Run, view: &TallyView) -> Option<Reason> {
     let tally = &view.tally;
-    let world = &run.cursor().world;
     let missing = tally.voters.difference(tally.yes);
-    let is_cut_off = |node: NodeId| {
-        !world
-            .network
-            .is_connected(node.into(), tally.collector.into())
-    };
-    let down: NodeSet = missing.intersection(world.fault_state().crashed);
-    if down == missing {
-        Some(Reason::OthersDown(missing.len()))
-    } else {
-        let are_cut_off = down.is_empty() && missing.iter().all(is_cut_off);
-        are_cut_off.then_some(Reason::OthersCutOff(missing.len()))
-    }
+    let faults = run.cursor().world.fault_state();
+    let absence = Absence::shared_by(&faults, missing, tally.collector)?;
+    Some(Reason::OthersAbsent(absence, missing.len()))
 }

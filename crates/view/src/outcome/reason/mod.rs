@@ -17,16 +17,14 @@ use quorate_run::{RequestState, Run};
 use quorate_sim::observer::SimEvent;
 
 use super::attempt_judge::{has_collector_crashed, is_chosen};
-use super::{Activity, ClientOutcome, Commit, Judge, RequestProgress, StaleLeader};
+use super::{Absence, Activity, ClientOutcome, Commit, Judge, RequestProgress, StaleLeader};
 
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Reason {
     /// A quorum was enough, so the write did not wait for the other voters. The payload is their number.
     DidNotWait(u8),
-    /// All voters that have not voted are down. The payload is their number.
-    OthersDown(u8),
-    /// All voters that have not voted are cut off from the collector. The payload is their number.
-    OthersCutOff(u8),
+    /// This fault keeps away all voters that have not voted. The second field is their number.
+    OthersAbsent(Absence, u8),
     /// The quorum includes these nodes, which crashed after they had voted.
     VotersDown(NodeSet),
     /// The collector, the payload, is paused, so more votes may have been cast than it has counted.
@@ -101,8 +99,7 @@ impl Reason {
         !matches!(
             self,
             Reason::DidNotWait(_)
-                | Reason::OthersDown(_)
-                | Reason::OthersCutOff(_)
+                | Reason::OthersAbsent(..)
                 | Reason::Contested(_)
                 | Reason::LeaseExpired
                 | Reason::QuorumsOverlap(_)

@@ -1,0 +1,98 @@
+//! What has become of one node's vote, and which fault keeps it from the collector.
+
+use quorate_core::ids::{NodeId, NodeSet};
+use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::tally::Requirement;
+use quorate_protocol_api::view_model::TallyView;
+use quorate_sim::fault_state::FaultState;
+
+use crate::ClusterView;
+
+/// The fault that keeps a voter from answering a collector.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Absence {
+    Down,
+    Paused,
+    /// The voter is running, but its link to the collector is cut in at least one direction.
+    CutOff,
+}
+
+impl Absence {
+    /// `is_cut` says whether messages from one node to another are dropped.
+    fn new(
+        voter: NodeId,
+        status: NodeStatus,
+        collector: NodeId,
+        is_cut: impl Fn(NodeId, NodeId) -> bool,
+    ) -> Option<Absence> {
+        match status {
+            NodeStatus::Down => Some(Absence::Down),
+            NodeStatus::Paused => Some(Absence::Paused),
+            NodeStatus::Up => {
+                (is_cut(voter, collector) || is_cut(collector, voter)).then_some(Absence::CutOff)
+            }
+        }
+    }
+
+    /// Returns what keeps `voter` from `collector` under the given faults, which need not be the present ones.
+    pub(super) fn under(faults: &FaultState, voter: NodeId, collector: NodeId) -> Option<Absence> {
+        let status = if faults.crashed.contains(voter) {
+            NodeStatus::Down
+        } else if faults.paused.contains(voter) {
+            NodeStatus::Paused
+        } else {
+            NodeStatus::Up
+        };
+        let is_cut = |from: NodeId, to: NodeId| faults.cut_links.contains(from.into(), to.into());
+        Absence::new(voter, status, collector, is_cut)
+    }
+
+    /// Returns the absence that all of the `voters` share, if they share one.
+    pub(super) fn shared_by(
+        faults: &FaultState,
+        voters: NodeSet,
+        collector: NodeId,
+    ) -> Option<Absence> {
+        let mut absences = voters
+            .iter()
+            .map(|it| Absence::under(faults, it, collector));
+        let first = absences.next()??;
+        absences.all(|it| it == Some(first)).then_some(first)
+    }
+}
+
+/// One node's part in a tally.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum VoterState {
+    Yes,
+    /// The node has answered a user's program, which does not say whether that is a yes.
+    Replied,
+    No,
+    /// The node's vote can still arrive.
+    Asked,
+    Absent(Absence),
+    /// No vote is expected, although no fault is in its way.
+    Silent,
+}
+
+impl VoterState {
+    pub fn new(cluster: &ClusterView, attempt: &TallyView, voter: NodeId) -> VoterState {
+        let tally = &attempt.tally;
+        let absence = || {
+            let status = cluster.nodes.get(voter.index())?.status;
+            let is_cut = |from: NodeId, to: NodeId| cluster.is_cut(from.into(), to.into());
+            Absence::new(voter, status, tally.collector, is_cut)
+        };
+        if tally.yes.contains(voter) && tally.requirement == Requirement::Unknown {
+            VoterState::Replied
+        } else if tally.yes.contains(voter) {
+            VoterState::Yes
+        } else if tally.no.contains(voter) {
+            VoterState::No
+        } else if attempt.possible.contains(voter) {
+            VoterState::Asked
+        } else {
+            absence().map_or(VoterState::Silent, VoterState::Absent)
+        }
+    }
+}
