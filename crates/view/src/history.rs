@@ -14,6 +14,7 @@ use quorate_sim::observer::SimEvent;
 
 use crate::cluster::{message_kind, recorded_message_view};
 use crate::fault_intervals::fault_intervals;
+use crate::outcome::Milestone;
 use crate::timeline::timeline_marker;
 use crate::{Arrow, DeliveryStatus, EventKind, EventSummary, MessageDetail, Timeline};
 
@@ -175,7 +176,6 @@ pub fn timeline(run: &Run, from: Micros, to: Micros) -> Timeline {
 /// Like [`timeline`], but with only the markers that fit on a single line: elections, overridden
 /// rules, and the first request and decision in each thousandth of the range.
 pub fn condensed_timeline(run: &Run, from: Micros, to: Micros) -> Timeline {
-    use ProtocolEvent::{BecameLeader, Decided, WriteCommitted};
     const INTERVALS: u64 = 1_000;
 
     let interval_length = to.saturating_sub(from).0 / INTERVALS + 1;
@@ -184,10 +184,12 @@ pub fn condensed_timeline(run: &Run, from: Micros, to: Micros) -> Timeline {
     filtered_timeline(run, from, to, |marker| {
         let last_interval = match marker.event {
             MarkerEvent::Invoked(..) => &mut last_request,
-            MarkerEvent::Protocol(_, Decided { .. } | WriteCommitted { .. }) => &mut last_decision,
-            MarkerEvent::Protocol(_, BecameLeader { .. })
-            | MarkerEvent::Action(Action::OverrideRule { .. }) => return true,
-            _ => return false,
+            MarkerEvent::Action(Action::OverrideRule { .. }) => return true,
+            _ => match Milestone::of(run, marker) {
+                Some((_, Milestone::Decided { .. })) => &mut last_decision,
+                Some((_, Milestone::Elected { .. })) => return true,
+                Some((_, Milestone::Discarded(_))) | None => return false,
+            },
         };
         let interval = marker.at.saturating_sub(from).0 / interval_length;
         last_interval.replace(interval) != Some(interval)
@@ -202,14 +204,12 @@ fn filtered_timeline(
     mut keep: impl FnMut(&TraceMarker) -> bool,
 ) -> Timeline {
     let markers = run.trace().markers.iter().filter(|marker| {
-        (from..=to).contains(&marker.at)
-            && !is_resumed_leadership(run, marker)
-            && !is_manual_timeout(run, marker)
-            && keep(marker)
+        (from..=to).contains(&marker.at) && !is_manual_timeout(run, marker) && keep(marker)
     });
+    let info = run.protocol().info();
     Timeline {
         markers: markers
-            .filter_map(|marker| timeline_marker(marker, run.protocol()))
+            .filter_map(|marker| timeline_marker(run, &info, marker))
             .collect(),
         faults: fault_intervals(run.trace().faults.effects())
             .into_iter()
@@ -228,16 +228,6 @@ fn is_manual_timeout(run: &Run, marker: &TraceMarker) -> bool {
     let event = || run.trace().event(marker.step);
     matches!(marker.event, MarkerEvent::Action(Action::FireTimer { .. }))
         && event().is_some_and(|event| event.is_manual)
-}
-
-/// Returns whether `marker` is for a leader that has restarted and resumed its role. It reports
-/// `BecameLeader`, but has not won an election.
-pub(crate) fn is_resumed_leadership(run: &Run, marker: &TraceMarker) -> bool {
-    let MarkerEvent::Protocol(node, ProtocolEvent::BecameLeader { .. }) = marker.event else {
-        return false;
-    };
-    let effect = run.trace().faults.at_step(marker.step);
-    effect.is_some_and(|effect| effect.restarted().contains(node))
 }
 
 /// Returns a message's delivery status as of `at`. A message lost on sending is reported as lost

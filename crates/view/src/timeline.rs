@@ -1,35 +1,27 @@
 //! Builds the contents of the timeline: markers for notable events.
 
-use quorate_core::ids::{Endpoint, NodeId};
+use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_protocol_api::ProtocolEvent;
 use quorate_protocol_api::dynamic::DynProtocol;
 use quorate_protocol_api::inspect::Inspect;
-use quorate_run::RunPosition;
-use quorate_run::describe_action;
+use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_run::record::{MarkerEvent, TraceMarker};
+use quorate_run::{Run, RunPosition, describe_action};
 use quorate_sim::action::Action;
 
+use crate::outcome::Milestone;
+use crate::wording::milestone::{describe_decision, describe_discarded_copies, describe_leader};
 use crate::{MarkerKind, TimelineMarker};
-
-/// Describes an election in the protocol's own terms, such as "primary of view 2".
-fn describe_election(protocol: &DynProtocol, node: NodeId, term: u32) -> LocalizedMsg {
-    let info = protocol.info();
-    msg!(
-        "marker.elected",
-        node = node,
-        role = info.leader_name(),
-        term_name = info.term_name,
-        term = term
-    )
-}
 
 /// Converts a trace marker for display, or returns `None` if the timeline does not show it.
 pub(crate) fn timeline_marker(
+    run: &Run,
+    info: &ProtocolInfo,
     marker: &TraceMarker,
-    protocol: &DynProtocol,
 ) -> Option<TimelineMarker> {
+    let protocol = run.protocol();
     let position = RunPosition {
         step: marker.step + 1,
         at: marker.at,
@@ -62,51 +54,6 @@ pub(crate) fn timeline_marker(
             };
             (endpoint, kind, describe_action(&action))
         }
-        MarkerEvent::Protocol(node, ProtocolEvent::Decided { slot, log_command }) => {
-            let description = msg!(
-                "marker.decided",
-                node = node,
-                value = protocol.labels().decision_label(log_command),
-                position = protocol.labels().slot_label(slot)
-            );
-            (at_node(node), MarkerKind::Decided, description)
-        }
-        MarkerEvent::Protocol(node, ProtocolEvent::WriteCommitted { command }) => (
-            at_node(node),
-            MarkerKind::Decided,
-            msg!("marker.wrote", node = node, command = command),
-        ),
-        MarkerEvent::Protocol(node, ProtocolEvent::BecameLeader { term }) => (
-            at_node(node),
-            MarkerKind::Elected,
-            describe_election(protocol, node, term),
-        ),
-        MarkerEvent::Protocol(
-            node,
-            ProtocolEvent::Reverted {
-                slot,
-                log_command,
-                lost,
-            },
-        ) if lost => (
-            at_node(node),
-            MarkerKind::GaveUp,
-            msg!(
-                "marker.rolled_back",
-                node = node,
-                command = log_command.command,
-                position = protocol.labels().slot_label(slot)
-            ),
-        ),
-        MarkerEvent::Protocol(node, ProtocolEvent::Discarded { log_command }) => (
-            at_node(node),
-            MarkerKind::GaveUp,
-            msg!(
-                "marker.discarded",
-                node = node,
-                command = log_command.command
-            ),
-        ),
         MarkerEvent::Protocol(node, ProtocolEvent::GaveUp { log_command }) => (
             at_node(node),
             MarkerKind::GaveUp,
@@ -125,19 +72,11 @@ pub(crate) fn timeline_marker(
                 position = protocol.labels().slot_label(slot)
             ),
         ),
-        MarkerEvent::Protocol(
-            _,
-            ProtocolEvent::Stored { .. }
-            | ProtocolEvent::Compacted { .. }
-            | ProtocolEvent::SnapshotInstalled { .. }
-            | ProtocolEvent::VersionAssigned { .. }
-            | ProtocolEvent::VersionStored { .. }
-            | ProtocolEvent::Truncated { .. }
-            | ProtocolEvent::Reverted { .. }
-            | ProtocolEvent::VotersCommitted { .. }
-            | ProtocolEvent::InvariantViolated
-            | ProtocolEvent::Fact(_),
-        ) => return None,
+        MarkerEvent::Protocol(..) => {
+            let (node, milestone) = Milestone::of(run, marker)?;
+            let (kind, description) = milestone_marker(protocol, info, node, milestone);
+            (at_node(node), kind, description)
+        }
         MarkerEvent::Invoked(id, command) => (
             Some(Endpoint::Client(id.client)),
             MarkerKind::Requested,
@@ -155,4 +94,37 @@ pub(crate) fn timeline_marker(
         kind,
         description,
     })
+}
+
+fn milestone_marker(
+    protocol: &DynProtocol,
+    info: &ProtocolInfo,
+    node: NodeId,
+    milestone: Milestone,
+) -> (MarkerKind, LocalizedMsg) {
+    match milestone {
+        Milestone::Elected { term } => {
+            let text = describe_leader(node, info.term_name, term);
+            (MarkerKind::Elected, text)
+        }
+        Milestone::Decided { entry, slot } => {
+            let labels = protocol.labels();
+            let value = labels.decision_label(entry);
+            let decision = describe_decision(value, info.decision_verb);
+            let text = match slot.map(|slot| labels.slot_label(slot)) {
+                Some(position) => msg!(
+                    "marker.decided",
+                    node = node,
+                    decision = decision,
+                    position = position
+                ),
+                None => msg!("marker.wrote", node = node, decision = decision),
+            };
+            (MarkerKind::Decided, text)
+        }
+        Milestone::Discarded(entry) => {
+            let text = describe_discarded_copies(NodeSet::EMPTY.with(node), entry.command);
+            (MarkerKind::GaveUp, text)
+        }
+    }
 }

@@ -1,4 +1,4 @@
-//! Extracts the notable events of a run and describes each in a sentence.
+//! Chooses the notable events of a run. Those that are outcomes get their words from [`wording`](crate::wording).
 //!
 //! The narration turns these highlights into stops: times at which a presentation pauses and shows
 //! captions. A marker is an entry in the index of notable events that the trace keeps.
@@ -7,8 +7,7 @@ use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_core::op::{Command, RequestId};
-use quorate_protocol_api::ProtocolEvent;
+use quorate_core::op::{Command, LogCommand, RequestId};
 use quorate_protocol_api::inspect::Inspect;
 use quorate_run::record::{MarkerEvent, TraceMarker};
 use quorate_run::{PropertyStatus, Run, describe_action, endpoint_label};
@@ -17,7 +16,9 @@ use quorate_sim::observer::SimEvent;
 
 use super::GROUPING_WINDOW;
 use crate::history::message_detail;
-use crate::outcome::{ClientOutcome, RequestSummary, blocked_requests};
+use crate::outcome::{ClientOutcome, Milestone, RequestSummary, blocked_requests};
+use crate::wording::milestone::{describe_decision, describe_discarded_copies, describe_leader};
+use crate::wording::sentence;
 
 pub(super) struct TimedHighlight {
     pub at: Micros,
@@ -52,8 +53,7 @@ pub(super) enum NodeEvent {
 }
 
 /// Returns the highlights of the current branch in time order, except for setup at time zero.
-/// Moves the cursor.
-pub(super) fn highlights(run: &mut Run) -> Vec<TimedHighlight> {
+pub(super) fn highlights(run: &Run) -> Vec<TimedHighlight> {
     let mut state = NarrationState::default();
     let mut highlights = Vec::new();
     for marker in &run.trace().markers {
@@ -77,13 +77,13 @@ pub(super) fn highlights(run: &mut Run) -> Vec<TimedHighlight> {
             });
         }
     }
-    highlights.extend(stuck_requests(run));
+    highlights.extend(stuck_requests(run.copy_to_cursor()));
     highlights.sort_by_key(|item| item.at);
     highlights
 }
 
-/// Reports each request that is stuck just before a fault or a repair, once. Moves the cursor.
-fn stuck_requests(run: &mut Run) -> Vec<TimedHighlight> {
+/// Reports each request that is stuck just before a fault or a repair, once. It rewinds `run` to each.
+fn stuck_requests(mut run: Run) -> Vec<TimedHighlight> {
     let markers = run.trace().markers.iter();
     let faults = markers.filter(|marker| match marker.event {
         MarkerEvent::Action(action) => action_highlight(&action).is_some(),
@@ -95,13 +95,13 @@ fn stuck_requests(run: &mut Run) -> Vec<TimedHighlight> {
     let mut highlights: Vec<TimedHighlight> = Vec::new();
     for at in times {
         run.seek_to_time(at);
-        for request in blocked_requests(run) {
+        for request in blocked_requests(&run) {
             let client = request.id.client;
             let command = request.command;
             let caption = msg!("narration.stalled", client = client, command = command);
             let highlight = Highlight::Other(caption);
             if highlights.iter().all(|known| known.highlight != highlight) {
-                let at = last_arrival(run, request.invoked_at, at).unwrap_or(at);
+                let at = last_arrival(&run, request.invoked_at, at).unwrap_or(at);
                 highlights.push(TimedHighlight { at, highlight });
             }
         }
@@ -116,15 +116,11 @@ fn last_arrival(run: &Run, from: Micros, to: Micros) -> Option<Micros> {
     arrivals.last().map(|event| event.at)
 }
 
-/// Returns the highlight for a trace marker, if any. Every node reports each decision, and only
-/// the first report becomes a highlight.
+/// Returns the highlight for a trace marker, if any.
 fn highlight_for(run: &Run, marker: &TraceMarker, state: &mut NarrationState) -> Option<Highlight> {
-    let mut report_once = |request: Option<RequestId>, caption: LocalizedMsg| {
-        let decision = (request, caption.clone());
-        let is_new = !state.decided.contains(&decision);
-        state.decided.push(decision);
-        is_new.then_some(Highlight::Routine(caption))
-    };
+    if let Some((node, milestone)) = Milestone::of(run, marker) {
+        return milestone_highlight(run, marker, node, milestone, state);
+    }
     match marker.event {
         MarkerEvent::Action(Action::FireTimer { node, .. })
             if !run.trace().blocks.mined.is_empty() =>
@@ -134,66 +130,6 @@ fn highlight_for(run: &Run, marker: &TraceMarker, state: &mut NarrationState) ->
         MarkerEvent::Action(action) => {
             state.leader = None;
             action_highlight(&action)
-        }
-        MarkerEvent::Protocol(node, ProtocolEvent::BecameLeader { term }) => {
-            // A node that rejoins the cluster may still claim to lead an old term.
-            let is_newest = state.term.is_none_or(|newest| term > newest);
-            state.term = state.term.max(Some(term));
-            let is_new_leader = is_newest && state.leader != Some(node);
-            state.leader = Some(node);
-            is_new_leader.then(|| {
-                let role = run.protocol().info().leader_name();
-                Highlight::Other(msg!("narration.elected", node = node, role = role))
-            })
-        }
-        // A new leader's no-op only commits earlier entries, and reads are reported when
-        // answered.
-        MarkerEvent::Protocol(_, ProtocolEvent::Decided { log_command, .. }) => {
-            match log_command.command {
-                Command::Noop | Command::Read { .. } => None,
-                _ => report_once(
-                    log_command.request,
-                    msg!(
-                        "narration.decided",
-                        value = run.protocol().labels().decision_label(log_command),
-                        decided = run.protocol().info().decision_verb
-                    ),
-                ),
-            }
-        }
-        MarkerEvent::Protocol(_, ProtocolEvent::WriteCommitted { command }) => {
-            let latest = run
-                .requests()
-                .rfind(|request| request.command == command && request.invoked_at <= marker.at);
-            let caption = msg!("narration.wrote", command = command);
-            report_once(latest.map(|request| request.id), caption)
-        }
-        MarkerEvent::Protocol(
-            node,
-            ProtocolEvent::Reverted {
-                log_command, lost, ..
-            },
-        ) if lost => {
-            let rollback = NodeEvent::RolledBack(log_command.command);
-            Some(Highlight::Nodes(NodeSet::EMPTY.with(node), rollback))
-        }
-        MarkerEvent::Protocol(_, ProtocolEvent::Discarded { log_command })
-            if matches!(log_command.command, Command::Read { .. }) =>
-        {
-            None
-        }
-        MarkerEvent::Protocol(node, ProtocolEvent::Discarded { log_command }) => {
-            let command = log_command.command;
-            let id = log_command.request?;
-            Some(match client_of_lost_write(run, node, id, marker.step) {
-                Some(client) => Highlight::Other(msg!(
-                    "narration.lost",
-                    node = node,
-                    command = command,
-                    client = client
-                )),
-                None => Highlight::Nodes(NodeSet::EMPTY.with(node), NodeEvent::RolledBack(command)),
-            })
         }
         MarkerEvent::Completed(id) => {
             let operation = run.operation(id)?;
@@ -206,6 +142,63 @@ fn highlight_for(run: &Run, marker: &TraceMarker, state: &mut NarrationState) ->
             })
         }
         MarkerEvent::Protocol(..) | MarkerEvent::Invoked(..) => None,
+    }
+}
+
+/// Returns the highlight for a milestone of `node`, unless it is no news. Every node reports each decision, and
+/// only the first report becomes a highlight.
+fn milestone_highlight(
+    run: &Run,
+    marker: &TraceMarker,
+    node: NodeId,
+    milestone: Milestone,
+    state: &mut NarrationState,
+) -> Option<Highlight> {
+    let protocol = run.protocol();
+    match milestone {
+        Milestone::Elected { term } => {
+            // A node that rejoins the cluster may still claim to lead an old term.
+            let is_newest = state.term.is_none_or(|newest| term > newest);
+            state.term = state.term.max(Some(term));
+            let is_new_leader = is_newest && state.leader != Some(node);
+            state.leader = Some(node);
+            let caption = describe_leader(node, protocol.info().term_name, term);
+            is_new_leader.then(|| Highlight::Other(sentence(caption)))
+        }
+        // A new leader's no-op only commits earlier entries, and reads are reported when answered.
+        Milestone::Decided { entry, .. } | Milestone::Discarded(entry)
+            if matches!(entry.command, Command::Noop | Command::Read { .. }) =>
+        {
+            None
+        }
+        Milestone::Decided { mut entry, slot } => {
+            let value = protocol.labels().decision_label(entry);
+            if slot.is_none() {
+                let mut requests = run.requests();
+                let latest =
+                    requests.rfind(|it| it.command == entry.command && it.invoked_at <= marker.at);
+                entry.request = latest.map(|request| request.id);
+            }
+            if state.decided.contains(&entry) {
+                return None;
+            }
+            state.decided.push(entry);
+            let caption = describe_decision(value, protocol.info().decision_verb);
+            Some(Highlight::Routine(sentence(caption)))
+        }
+        Milestone::Discarded(entry) => {
+            let nodes = NodeSet::EMPTY.with(node);
+            Some(
+                match client_of_lost_write(run, node, entry.request?, marker.step) {
+                    Some(client) => Highlight::Other(msg!(
+                        "narration.lost",
+                        discard = describe_discarded_copies(nodes, entry.command),
+                        client = client
+                    )),
+                    None => Highlight::Nodes(nodes, NodeEvent::RolledBack(entry.command)),
+                },
+            )
+        }
     }
 }
 
@@ -248,7 +241,7 @@ fn action_highlight(action: &Action) -> Option<Highlight> {
 #[derive(Default)]
 struct NarrationState {
     /// The decisions narrated so far. Two requests can write the same value.
-    decided: Vec<(Option<RequestId>, LocalizedMsg)>,
+    decided: Vec<LogCommand>,
     /// The last leader seen; reset by any action.
     leader: Option<NodeId>,
     term: Option<u32>,
@@ -309,7 +302,7 @@ impl Highlight {
                 msg!("narration.partitioned", nodes = nodes)
             }
             Highlight::Nodes(nodes, NodeEvent::RolledBack(command)) => {
-                msg!("narration.discarded", nodes = nodes, command = command)
+                sentence(describe_discarded_copies(nodes, command))
             }
             Highlight::BlockMined(node) => msg!("narration.block", node = node),
             Highlight::Violation(name) => msg!("narration.violation", property = name),

@@ -76,7 +76,7 @@ pub fn narrate(
     let first_skipped_event = run
         .next_event_at()
         .filter(|next| *next <= until && !is_within_limits(&run));
-    let mut groups = highlight_groups(&mut run);
+    let mut groups = highlight_groups(&run);
     let first_skipped_stop = groups.get(MAX_STOPS).map(|group| group.at);
     if let Some(at) = first_skipped_stop.or(first_skipped_event) {
         let highlights = vec![Highlight::Other(msg!("narration.too_long"))];
@@ -106,7 +106,7 @@ pub fn is_caption_outdated(run: &Run, since: Micros) -> bool {
     performed.last().is_some_and(|action| action.at > since)
 }
 
-fn highlight_groups(run: &mut Run) -> Vec<HighlightGroup> {
+fn highlight_groups(run: &Run) -> Vec<HighlightGroup> {
     let mut highlights = highlights(run);
     let is_routine = |item: &&TimedHighlight| item.highlight.is_routine();
     if highlights.iter().filter(is_routine).count() > MAX_ROUTINE_HIGHLIGHTS {
@@ -186,6 +186,7 @@ impl HighlightGroup {
 
 #[cfg(test)]
 mod tests {
+    use quorate_core::i18n::{Lang, render};
     use quorate_core::ids::{ClientId, NodeId};
     use quorate_core::key;
     use quorate_core::op::{Command, Key};
@@ -228,15 +229,13 @@ mod tests {
                 replicas: None,
             },
         };
-        for (protocol, key) in [
-            ("vote", key!("narration.decided")),
-            ("register", key!("narration.wrote")),
-        ] {
+        for protocol in ["vote", "register"] {
             let mut scenario = scenario_with(protocol, &[]);
             scenario.schedule = (1..).zip([1, 2, 1]).map(write).collect();
             let stops = narrate(&scenario, millis(4_000), false);
             let captions = stops.into_iter().flat_map(|stop| stop.captions);
-            assert_eq!(captions.filter(|it| it.key == key).count(), 3, "{protocol}");
+            let commits = captions.filter(|it| render(it, Lang::En).ends_with("is committed."));
+            assert_eq!(commits.count(), 3, "{protocol}");
         }
     }
 

@@ -11,6 +11,7 @@
 //! | What do the votes that one node has counted amount to? | [`AttemptOutcome`] |
 //! | What has become of this node's vote? | [`VoterState`] |
 //! | Can this side of the network serve requests? | [`Condition`] |
+//! | Is this event an election, a decision or a discarded write? | `Milestone` |
 //! | What does this client know? | [`ClientOutcome`], from the [`Answer`] that it has got |
 //!
 //! Each builds on the one before it: an [`Answer`] classifies a response, a [`RequestSummary`] adds the fate
@@ -26,6 +27,7 @@ mod contrast;
 mod discarded_copy;
 pub(crate) mod doubt;
 pub(crate) mod first_round;
+mod milestone;
 pub(crate) mod order;
 pub(crate) mod overlap;
 mod progress;
@@ -48,6 +50,7 @@ pub use ballot::NoVote;
 pub use client::ClientOutcome;
 pub(crate) use contrast::{Contrast, MinorityEnding};
 pub(crate) use discarded_copy::is_discarded_copy;
+pub(crate) use milestone::Milestone;
 pub use progress::{Activity, Commit, DiscardCause, RequestProgress, Severity};
 pub use reason::{Evidence, Reason};
 pub use remark::WriteRemark;

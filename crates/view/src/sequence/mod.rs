@@ -29,7 +29,7 @@ use std::rc::Rc;
 use quorate_core::ids::{Endpoint, EndpointSet, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_core::op::{Command, RequestId};
+use quorate_core::op::LogCommand;
 use quorate_protocol_api::tally::{Subject, Tally};
 use quorate_protocol_api::view_model::MessageKind;
 use quorate_run::Run;
@@ -148,7 +148,7 @@ pub struct Note {
     pub subjects: EndpointSet,
     pub text: LocalizedMsg,
     /// The write that the note reports as decided or discarded.
-    pub write: Option<(RequestId, Command)>,
+    pub write: Option<LogCommand>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -21,7 +21,8 @@ use super::event::EventContext;
 use super::rounds::MAX_ROWS_SEARCHED;
 use super::story::StoryTopic;
 use super::{Detail, MAX_SEPARATE_NODES, MessageGroup, Note, NoteKind, RowContent};
-use crate::outcome::AttemptState;
+use crate::outcome::{AttemptState, Milestone};
+use crate::wording::milestone::describe_discarded_copies;
 use crate::{MarkerKind, timeline};
 
 impl StoryBuilder {
@@ -167,19 +168,13 @@ impl StoryBuilder {
     /// Adds the notes for nodes that give up on a value or discard it.
     pub(super) fn add_marker_notes(&mut self, context: EventContext<'_>, cause: Cause) {
         for (_, marker) in context.markers() {
+            if let Some((node, Milestone::Discarded(entry))) = Milestone::of(context.run, marker) {
+                self.add_discard_note(context, node, entry);
+            }
             let MarkerEvent::Protocol(node, event) = marker.event else {
                 continue;
             };
             let topic = match event {
-                ProtocolEvent::Discarded { log_command }
-                | ProtocolEvent::Reverted {
-                    log_command,
-                    lost: true,
-                    ..
-                } => {
-                    self.add_discard_note(context, node, log_command);
-                    continue;
-                }
                 ProtocolEvent::GaveUp { log_command } => {
                     if let Some(request) = log_command.request {
                         self.place_timeout(request, node.into());
@@ -211,15 +206,13 @@ impl StoryBuilder {
     /// Adds a note outside of any story that can fold. Nodes that discard the same write share it,
     /// unless they have acted since.
     fn add_discard_note(&mut self, context: EventContext<'_>, node: NodeId, entry: LogCommand) {
-        let text = msg!("sequence.discard", command = entry.command);
-        let note = Note {
-            write: entry.request.map(|id| (id, entry.command)),
-            ..Note::new(NoteKind::Discard, Endpoint::Node(node), text)
-        };
+        let note = discard_note(NodeSet::EMPTY.with(node), entry);
         let shared = self
             .stories_since_fault()
             .filter_map(|(index, story)| Some((index, story.rows.last()?.note()?)))
-            .find(|(_, last)| self.detail == Detail::Summary && last.text == note.text);
+            .find(|(_, last)| {
+                self.detail == Detail::Summary && last.kind == note.kind && last.write == note.write
+            });
         let actor = EndpointSet::from(Endpoint::Node(node));
         let shared =
             shared.filter(|(story, _)| self.stories_overtaking(*story, actor).next().is_none());
@@ -324,6 +317,14 @@ fn crash_note(nodes: NodeSet) -> Note {
     )
 }
 
+fn discard_note(nodes: NodeSet, entry: LogCommand) -> Note {
+    let text = describe_discarded_copies(nodes, entry.command);
+    Note {
+        write: Some(entry),
+        ..Note::new(NoteKind::Discard, nodes, text)
+    }
+}
+
 fn restart_note(nodes: NodeSet) -> Note {
     Note::new(
         NoteKind::Restart,
@@ -350,6 +351,10 @@ fn merge_notes(first: &Note, second: &Note) -> Option<Note> {
     match (first.kind, second.kind) {
         (NoteKind::Crash, NoteKind::Crash) => Some(crash_note(participants.nodes)),
         (NoteKind::Restart, NoteKind::Restart) => Some(restart_note(participants.nodes)),
+        (NoteKind::Discard, NoteKind::Discard) => {
+            let entry = first.write.filter(|_| first.write == second.write)?;
+            Some(discard_note(participants.nodes, entry))
+        }
         _ => (first.text == second.text).then(|| Note {
             participants,
             subjects: first.subjects.union(second.subjects),
@@ -360,7 +365,7 @@ fn merge_notes(first: &Note, second: &Note) -> Option<Note> {
 
 /// Returns the timeline's description of a marker as a note.
 fn marker_note(run: &Run, marker: &TraceMarker) -> Option<Note> {
-    let marker = timeline::timeline_marker(marker, run.protocol())?;
+    let marker = timeline::timeline_marker(run, &run.protocol().info(), marker)?;
     let kind = match marker.kind {
         MarkerKind::Killed
         | MarkerKind::Fault

@@ -16,6 +16,7 @@ use super::story::{Story, StoryTopic};
 use super::{Detail, Fold, Note, NoteKind, RowContent, SequenceRow, ShownRow};
 use crate::outcome::RequestSummary;
 use crate::sequence::arrow_state;
+use crate::wording::milestone::describe_loss;
 
 #[derive(Default)]
 pub(super) struct Outline {
@@ -158,10 +159,10 @@ impl Story {
 /// Returns the row with a new note, if its note is about a write that is lost at the cursor.
 fn with_loss(run: &Run, row: &SequenceRow) -> Option<Rc<SequenceRow>> {
     let note = row.note()?;
-    let (request, command) = note.write?;
-    RequestSummary::of_id(run, request).filter(|it| it.is_lost())?;
+    let write = note.write?;
+    RequestSummary::of_id(run, write.request?).filter(|it| it.is_lost())?;
     let text = match note.kind {
-        NoteKind::Discard => msg!("sequence.lost", command = command),
+        NoteKind::Discard => describe_loss(write.command.into()),
         _ => msg!("sequence.later_lost", verdict = note.text.clone()),
     };
     Some(Rc::new(SequenceRow {

@@ -19,9 +19,9 @@ use super::event::EventContext;
 use super::story::StoryTopic;
 use super::{Detail, Note, NoteKind};
 use crate::cluster::recorded_message_view;
-use crate::history::is_resumed_leadership;
-use crate::outcome::{AttemptOutcome, AttemptState, ClientOutcome};
+use crate::outcome::{AttemptOutcome, AttemptState, ClientOutcome, Milestone};
 use crate::wording::attempt::describe_failure;
+use crate::wording::milestone::describe_leader;
 
 /// The number of earlier markers to search when checking whether a decision has already been
 /// noted.
@@ -35,17 +35,18 @@ impl StoryBuilder {
         self.watch_tallies(context, cause);
         let mut is_quorum_noted = false;
         for (index, marker) in context.markers() {
-            match marker.event {
-                _ if is_resumed_leadership(context.run, marker) => {}
-                MarkerEvent::Protocol(node, ProtocolEvent::BecameLeader { term }) => {
+            match Milestone::of(context.run, marker) {
+                Some((node, Milestone::Elected { term })) => {
                     self.add_election(context, cause, node, term);
                     is_quorum_noted = true;
                 }
-                MarkerEvent::Protocol(node, _) => {
-                    is_quorum_noted |= self.add_decision(context, cause, node, index);
+                Some((_, Milestone::Decided { .. })) => {
+                    is_quorum_noted |= self.add_decision(context, cause, index);
                 }
-                MarkerEvent::Completed(request) => self.add_answer(context, request),
-                MarkerEvent::Action(_) | MarkerEvent::Invoked(..) => {}
+                Some((_, Milestone::Discarded(_))) | None => {}
+            }
+            if let MarkerEvent::Completed(request) = marker.event {
+                self.add_answer(context, request);
             }
         }
         let quorum = context.tallies().find(|tally| {
@@ -162,12 +163,7 @@ impl StoryBuilder {
 
     fn add_election(&mut self, context: EventContext<'_>, cause: Cause, node: NodeId, term: u32) {
         let term_name = context.run.protocol().info().term_name;
-        let text = msg!(
-            "sequence.elected",
-            node = node,
-            term_name = term_name,
-            term = term
-        );
+        let text = describe_leader(node, term_name, term);
         let tally = context
             .tallies()
             .find(|tally| AttemptState::of(tally).is_won());
@@ -179,37 +175,24 @@ impl StoryBuilder {
 
     /// Adds a note if the marker at `index` is a new decision. Returns whether its quorum
     /// needs no other note.
-    fn add_decision(
-        &mut self,
-        context: EventContext<'_>,
-        mut cause: Cause,
-        node: NodeId,
-        index: usize,
-    ) -> bool {
-        let MarkerEvent::Protocol(_, event) = context.trace().markers[index].event else {
+    fn add_decision(&mut self, context: EventContext<'_>, mut cause: Cause, index: usize) -> bool {
+        let milestone = Milestone::of(context.run, &context.trace().markers[index]);
+        let Some((node, Milestone::Decided { entry, slot })) = milestone else {
             return false;
         };
+        // A new leader's no-op is not a value.
+        if entry.command == Command::Noop {
+            return false;
+        }
         let protocol = context.run.protocol();
-        let mut tallies = context.tallies();
-        let mut quorum = |slot| {
-            tallies.find(|tally| AttemptState::of(tally).is_won() && tally.subject.slot() == slot)
+        let tally = context
+            .tallies()
+            .find(|tally| AttemptState::of(tally).is_won() && tally.subject.slot() == slot);
+        let request = match slot {
+            Some(_) => entry.request,
+            None => tally.and_then(|tally| tally.request),
         };
-        let (value, LogCommand { request, command }, tally) = match event {
-            // A new leader's no-op is not a value.
-            ProtocolEvent::Decided { slot, log_command }
-                if log_command.command != Command::Noop =>
-            {
-                let value = protocol.labels().decision_label(log_command);
-                (value, log_command, quorum(Some(slot)))
-            }
-            ProtocolEvent::WriteCommitted { command } => {
-                let tally = quorum(None);
-                let request = tally.and_then(|tally| tally.request);
-                let value = msg!("value.command", command = command);
-                (value, LogCommand { request, command }, tally)
-            }
-            _ => return false,
-        };
+        let value = protocol.labels().decision_label(entry);
         let is_repeated = was_decided_before(context, index);
         // Other nodes learn of a decision through messages that the diagram shows.
         if tally.is_none() && is_repeated {
@@ -247,7 +230,7 @@ impl StoryBuilder {
             None => (labeled(value, verb), NodeSet::EMPTY.with(node)),
         };
         let note = Note {
-            write: request.map(|id| (id, command)),
+            write: Some(LogCommand { request, ..entry }),
             ..Note::new(NoteKind::Decision, voters, text)
         };
         let topic = tally.map_or(request.map(StoryTopic::Request), |tally| {

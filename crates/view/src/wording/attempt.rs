@@ -6,6 +6,7 @@ use quorate_core::msg;
 use quorate_core::op::Command;
 use quorate_protocol_api::tally::{Subject, Tally, VoteKind};
 
+use super::milestone::{describe_decision, describe_leader, describe_loss};
 use super::request::describe_read;
 use super::votes::shortfall_reason;
 use super::{ResultText, Tone, Vocabulary, Wordings};
@@ -146,7 +147,7 @@ impl Attempt {
             AttemptOutcome::Elected { still_leads } => {
                 let (name, term) = (vocabulary.term, tally.subject.term());
                 vec![if still_leads {
-                    msg!("flow.result.leads", node = node, name = name, term = term)
+                    describe_leader(node, name, term)
                 } else {
                     msg!("flow.result.won", node = node, name = name, term = term)
                 }]
@@ -168,7 +169,7 @@ impl Attempt {
             AttemptOutcome::Discarded(discard) => self.describe_discard(discard),
             AttemptOutcome::Lost => [
                 about(&|command| msg!("flow.result.lost", command = command)),
-                about(&|command| msg!("flow.result.lost.short", command = command)),
+                about(&describe_loss),
             ]
             .concat(),
         }
@@ -210,7 +211,7 @@ impl Attempt {
                 node = node
             )
         });
-        let plain = msg!("flow.result.decided", command = command, decided = decided);
+        let plain = describe_decision(command, decided);
         alone.into_iter().chain([plain]).collect()
     }
 

@@ -8,6 +8,7 @@ mod advice;
 mod answer;
 pub(crate) mod attempt;
 mod client;
+pub(crate) mod milestone;
 pub(crate) mod obstacle;
 mod reason;
 pub(crate) mod request;
@@ -108,6 +109,11 @@ pub(crate) fn request_name(command: Command) -> LocalizedMsg {
         Command::Write { .. } => msg!("value.command", command = command),
         _ => msg!("status.quoted_request", command = command),
     }
+}
+
+/// Ends a phrase with a period.
+pub(crate) fn sentence(text: LocalizedMsg) -> LocalizedMsg {
+    msg!("status.phase", name = text)
 }
 
 pub(crate) fn sentences(first: impl Into<MsgArg>, second: impl Into<MsgArg>) -> LocalizedMsg {

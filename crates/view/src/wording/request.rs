@@ -10,10 +10,11 @@ use quorate_protocol_api::view_model::blocktree::Confirmation;
 use quorate_run::outlook::Obstacle;
 use quorate_run::properties::violations::describe_value;
 
+use super::milestone::describe_decision;
 use super::obstacle::{Tense, describe_discard, describe_obstacle};
 use super::votes::{counted_part, describe_votes, threshold};
 use super::voting::{describe_phase, describe_vote};
-use super::{Clause, ResultText, Statement, Tone, Vocabulary, Wordings, request_name};
+use super::{Clause, ResultText, Statement, Tone, Vocabulary, Wordings, request_name, sentence};
 use crate::outcome::{
     Activity, Answer, Commit, DiscardCause, Reason, RequestOutcome, RequestProgress, Severity,
 };
@@ -49,11 +50,7 @@ impl RequestOutcome {
                 is_chosen: true,
                 ..
             }) => {
-                let lead = msg!(
-                    "narration.decided",
-                    value = value,
-                    decided = vocabulary.decided
-                );
+                let lead = sentence(describe_decision(value.into(), vocabulary.decided));
                 (Severity::Neutral, Some(lead))
             }
             _ => (self.progress.severity(), lead),

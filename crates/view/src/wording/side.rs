@@ -7,7 +7,7 @@ use quorate_protocol_api::placement::PartialAccess;
 use quorate_run::fault_history::ChangeKind;
 
 use super::votes::quorum_name;
-use super::{Clause, Statement, Vocabulary, Wordings};
+use super::{Clause, Statement, Vocabulary, Wordings, sentence};
 use crate::outcome::{Condition, Severity, SideAvailability, Spread};
 
 impl Condition {
@@ -176,10 +176,6 @@ pub(crate) fn describe_census(condition: &Condition) -> LocalizedMsg {
         );
     }
     sentence(census)
-}
-
-fn sentence(text: LocalizedMsg) -> LocalizedMsg {
-    msg!("status.phase", name = text)
 }
 
 /// Says what a fault or repair has left of the cluster, after a clause that names it.

@@ -127,7 +127,9 @@ fn interleaved_counts_of_peers_give_each_write_one_commit_bar() {
     )
     .rows;
     let notes = rows.iter().filter_map(|shown| shown.row.note());
-    let mut bars: Vec<Command> = notes.filter_map(|note| Some(note.write?.1)).collect();
+    let mut bars: Vec<Command> = notes
+        .filter_map(|note| note.write?.request.and(Some(note.write?.command)))
+        .collect();
     bars.dedup();
     assert_eq!(bars.len(), 3, "{bars:?}");
 }
