@@ -52,7 +52,7 @@ pub(crate) fn default_plot(app: &App, index: usize) -> Html {
         ..EXPERIMENTS[index]
     };
     let nodes = app.session().active_run().panels().cluster.nodes.len() as u32;
-    let is_on_axis = experiment.x_label == key!("experiment.nodes")
+    let is_on_axis = experiment.is_x_cluster_size
         && (experiment.x_values)(&start.slider_values).contains(&nodes);
     let plot = ExperimentPlot {
         experiment: &experiment,

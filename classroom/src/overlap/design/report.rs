@@ -22,6 +22,8 @@ pub struct FactRow {
     /// The values for reads and for writes, or one value for both.
     pub own: Vec<LocalizedMsg>,
     pub majority: LocalizedMsg,
+    /// Whether the values are numbers, rather than lists of nodes.
+    pub is_number: bool,
 }
 
 /// Says whether two kinds of quorum always meet, and otherwise names two that do not.
@@ -40,6 +42,7 @@ impl DesignResult {
             hint,
             own: vec![value(&own.read), value(&own.write)],
             majority: value(&majority.write),
+            is_number: true,
         };
         let unavailability = |facts: &QuorumFacts| self.uptime.of_outcomes(&facts.outcomes);
         let notation =
@@ -60,11 +63,14 @@ impl DesignResult {
                 key!("design.tolerates.hint"),
                 &|facts| msg!("value.number", n = facts.tolerated_failures()),
             ),
-            row(
-                key!("design.blocked_by"),
-                key!("design.blocked_by.hint"),
-                &|facts| node_list(facts.blocking_set),
-            ),
+            FactRow {
+                is_number: false,
+                ..row(
+                    key!("design.blocked_by"),
+                    key!("design.blocked_by.hint"),
+                    &|facts| node_list(facts.blocking_set),
+                )
+            },
             row(
                 key!("design.unavailability"),
                 key!("design.unavailability.hint"),
@@ -75,6 +81,7 @@ impl DesignResult {
                 hint: key!("design.load.hint"),
                 own: vec![percent(own.load)],
                 majority: percent(majority.load),
+                is_number: true,
             },
         ]
     }

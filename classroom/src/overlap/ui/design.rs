@@ -102,9 +102,8 @@ pub(super) fn facts(design: &Design, context: &AppContext) -> Html {
     let lang = context.lang;
     let row = |row: FactRow| {
         let span = (row.own.len() == 1).then_some("2");
-        let is_number = row.name != key!("design.blocked_by");
         html! {
-            <tr class={classes!(is_number.then_some("number"))}>
+            <tr class={classes!(row.is_number.then_some("number"))}>
                 <th scope="row" title={context.t(row.hint)}>{ context.t(row.name) }</th>
                 { for row.own.iter().map(|value| html! { <td colspan={span}>{ render(value, lang) }</td> }) }
                 <td class="majority">{ render(&row.majority, lang) }</td>

@@ -12,6 +12,8 @@ pub struct Experiment {
     /// The question that the experiment answers.
     pub question: TextKey,
     pub x_label: TextKey,
+    /// Whether x is the number of nodes.
+    pub is_x_cluster_size: bool,
     pub y_label: TextKey,
     pub unit: AxisUnit,
     pub sliders: &'static [Slider],
