@@ -150,7 +150,8 @@ fn presenters_do_not_judge_outcomes() {
             continue;
         }
         let source = sh.read_file(&path).unwrap();
-        let product = source.split("#[cfg(test)]").next().unwrap();
+        // Product code can follow any other item that only tests use.
+        let product = source.split("#[cfg(test)]\nmod tests {").next().unwrap();
         // rustfmt may break a chain of fields across lines.
         let code: String = product.split_whitespace().collect();
         let found = RAW_FACTS.iter().filter(|fact| code.contains(*fact));
