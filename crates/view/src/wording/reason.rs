@@ -41,6 +41,42 @@ impl RequestOutcome {
                     )
                 }
             }
+            Reason::DidWithout {
+                absence,
+                count,
+                is_just_enough,
+            } => {
+                threshold(tally?)?;
+                let (missing, votes) = (describe_absence(absence, count), describe_votes(tally?));
+                let quorum = quorum_name(tally?.needs_majority());
+                if is_just_enough {
+                    msg!(
+                        "reason.just_enough",
+                        missing = missing,
+                        request = request,
+                        votes = votes,
+                        quorum = quorum
+                    )
+                } else {
+                    msg!(
+                        "reason.still_enough",
+                        missing = missing,
+                        request = request,
+                        votes = votes,
+                        quorum = quorum
+                    )
+                }
+            }
+            Reason::WaitedFor(nodes) => {
+                threshold(tally?)?;
+                let votes = describe_votes(tally?);
+                msg!(
+                    "reason.waited_for",
+                    request = request,
+                    nodes = nodes,
+                    votes = votes
+                )
+            }
             Reason::OthersAbsent(absence, count) => {
                 describe_missing(describe_absence(absence, count), tally?, request)?
             }

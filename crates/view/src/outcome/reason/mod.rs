@@ -4,6 +4,7 @@
 
 mod chains;
 mod faults;
+mod quorum;
 mod reads;
 mod rivals;
 
@@ -14,15 +15,24 @@ use quorate_protocol_api::tally::TallyOutcome;
 use quorate_protocol_api::view_model::TallyView;
 use quorate_run::outlook::Obstacle;
 use quorate_run::{RequestState, Run};
-use quorate_sim::observer::SimEvent;
 
 use super::attempt_judge::{has_collector_crashed, is_chosen};
 use super::{Absence, Activity, ClientOutcome, Commit, Judge, RequestProgress, StaleLeader};
 
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Reason {
-    /// A quorum was enough, so the write did not wait for the other voters. The payload is their number.
+    /// A quorum was enough, so the write did not wait for the other voters, although they could have answered.
+    /// The payload is their number.
     DidNotWait(u8),
+    /// The write has got its quorum while a fault kept `count` voters away.
+    DidWithout {
+        absence: Absence,
+        count: u8,
+        /// Whether it has needed every other voter.
+        is_just_enough: bool,
+    },
+    /// The write had no quorum until these nodes came back and voted.
+    WaitedFor(NodeSet),
     /// This fault keeps away all voters that have not voted. The second field is their number.
     OthersAbsent(Absence, u8),
     /// The quorum includes these nodes, which crashed after they had voted.
@@ -99,6 +109,8 @@ impl Reason {
         !matches!(
             self,
             Reason::DidNotWait(_)
+                | Reason::DidWithout { .. }
+                | Reason::WaitedFor(_)
                 | Reason::OthersAbsent(..)
                 | Reason::Contested(_)
                 | Reason::LeaseExpired
@@ -192,7 +204,7 @@ impl Judge<'_> {
             Commit::Quorum(view) => faults::cut_client_link(run, request)
                 .or_else(|| faults::voters_down(run, view))
                 .or_else(|| rivals::taken_slot(run, request, view))
-                .or_else(|| did_not_wait(run, view)),
+                .or_else(|| quorum::course(run, request, view)),
             Commit::RetriedAfter(_) => {
                 uncounted().or_else(|| rivals::taken_slot(run, request, attempt?))
             }
@@ -215,18 +227,6 @@ fn answer_without_outcome(run: &Run, request: &RequestState) -> Option<Reason> {
     let outcome = ClientOutcome::of_answer(run, run.operation(request.id)?);
     let is_unknown = outcome == ClientOutcome::NodeGaveUp && request.fate.is_none();
     is_unknown.then_some(Reason::NoOutcome(request.id.client))
-}
-
-fn did_not_wait(run: &Run, view: &TallyView) -> Option<Reason> {
-    // A collector that counts only the replies decides at its timeout, and so has waited.
-    let event = run.trace().event(view.step).map(|event| &event.kind);
-    if matches!(event, Some(SimEvent::TimerFired(..))) {
-        return None;
-    }
-    let tally = &view.tally;
-    let others = tally.voters.difference(tally.yes);
-    let has_heard_none = tally.no.is_empty() && tally.not_asked.is_empty();
-    (has_heard_none && !others.is_empty()).then_some(Reason::DidNotWait(others.len()))
 }
 
 /// Explains a write that is decided, although its attempt has no quorum.
