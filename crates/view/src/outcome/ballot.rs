@@ -2,23 +2,33 @@
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::op::Command;
+use quorate_protocol_api::MessageBody;
+use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::tally::Tally;
-use quorate_protocol_api::view_model::TallyView;
+use quorate_protocol_api::view_model::{MessageKind, TallyView};
 use quorate_run::Run;
 use quorate_run::record::{RecordedMessage, TallyRecord};
 
-use crate::cluster::arrival_in;
+use crate::cluster::{arrival_in, message_kind};
 use crate::rules::step_rules;
 
 /// Limits a search of the tallies, so that its cost does not grow with the run.
 pub(crate) const MAX_RECORDS_SEARCHED: usize = 2_048;
 
-/// A no vote, with the rule that the voter has followed.
+/// A vote that counts against an attempt, and why it does.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct NoVote {
     pub node: NodeId,
-    /// The protocol's reason, in the words of the voter.
-    pub reason: TextKey,
+    pub cause: NoVoteCause,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum NoVoteCause {
+    /// The voter has rejected the attempt. The payload is the protocol's reason, in the words of the voter.
+    Rule(TextKey),
+    /// The voter has rejected nothing, but has given its only vote to this rival.
+    Rival(Command),
 }
 
 impl NoVote {
@@ -29,6 +39,16 @@ impl NoVote {
         let willing = tally.no.difference(tally.refusers());
         let node = willing.without(tally.collector).iter().next()?;
         let message = answer(run, view, node, |tally| tally.no)?;
+        // The step that sent any other message has checked rules, too, but not for this attempt.
+        if message_kind(run, message).0 != MessageKind::Rejection {
+            let MessageBody::Protocol(body) = &message.body else {
+                return None;
+            };
+            let voted_for = run.protocol().command_in(body);
+            let rival = voted_for.filter(|it| Some(*it) != tally.subject.command())?;
+            let cause = NoVoteCause::Rival(rival);
+            return Some(NoVote { node, cause });
+        }
         // Finding the rule replays part of the run.
         let reason = message.refusal.get_or_init(|| {
             let decisions = step_rules(run, message.send_step)?.decisions;
@@ -38,7 +58,7 @@ impl NoVote {
         });
         Some(NoVote {
             node,
-            reason: (*reason)?,
+            cause: NoVoteCause::Rule((*reason)?),
         })
     }
 }

@@ -46,7 +46,7 @@ use quorate_run::{RequestState, Run};
 pub use answer::Answer;
 pub(crate) use attempt::AttemptState;
 pub use attempt::{Attempt, AttemptOutcome, Decider, Discard};
-pub use ballot::NoVote;
+pub use ballot::{NoVote, NoVoteCause};
 pub use client::ClientOutcome;
 pub(crate) use contrast::{Contrast, MinorityEnding};
 pub(crate) use discarded_copy::is_discarded_copy;

@@ -8,7 +8,7 @@ use quorate_run::record::{Misreport, MisreportKind};
 
 use super::load_text::{describe_load, describe_outage};
 use super::{Dissent, Remark, Status, StatusLine};
-use crate::outcome::{NoVote, Severity, StaleLeader};
+use crate::outcome::{NoVote, NoVoteCause, Severity, StaleLeader};
 use crate::wording::obstacle::describe_doubt;
 use crate::wording::side::{describe_census, describe_condition, describe_lost_quorum};
 use crate::wording::voting::{describe_count, describe_phase};
@@ -93,9 +93,10 @@ impl Remark {
             Remark::ReadQuorum(nodes) => msg!("status.read_quorum", nodes = nodes),
             Remark::Write(ref remark) => remark.describe(),
             Remark::QuorumLost(ref condition) => describe_lost_quorum(condition),
-            Remark::NoVote(NoVote { node, reason }) => {
-                msg!("status.no_vote", node = node, reason = reason)
-            }
+            Remark::NoVote(NoVote { node, cause }) => match cause {
+                NoVoteCause::Rule(reason) => msg!("status.no_vote", node = node, reason = reason),
+                NoVoteCause::Rival(rival) => msg!("status.rival_vote", node = node, rival = rival),
+            },
             Remark::StaleLeader(StaleLeader { node, successor }) => {
                 msg!(
                     "status.stale_leader",
