@@ -95,6 +95,13 @@ impl RequestOutcome {
             Reason::CollectorCrashed(node) => {
                 msg!("status.collector_crashed", node = node, request = request)
             }
+            Reason::CrashUnnoticed(node) => msg!("reason.crash_unnoticed", node = node),
+            Reason::ForwardLost { follower, leader } => msg!(
+                "reason.forward_lost",
+                node = follower,
+                leader = leader,
+                role = vocabulary.leader
+            ),
             Reason::Uncounted {
                 evidence,
                 has_collector_crashed,

@@ -1,9 +1,11 @@
 //! Reasons that involve a crash, a pause or a cut link.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::op::Response;
+use quorate_core::op::{LogCommand, Response};
 use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::view_model::TallyView;
+use quorate_protocol_api::writes::{LocateWrites as _, WriteForm};
 use quorate_protocol_api::{MessageBody, Protocol as _};
 use quorate_run::outlook::Obstacle;
 use quorate_run::{RequestState, Run};
@@ -116,4 +118,46 @@ pub(super) fn missing_voters(run: &Run, view: &TallyView) -> Option<Reason> {
     let faults = run.cursor().world.fault_state();
     let absence = Absence::shared_by(&faults, missing, tally.collector)?;
     Some(Reason::OthersAbsent(absence, missing.len()))
+}
+
+/// Explains a discarded write that is about to be in doubt. Its proposer has crashed without a quorum, and the
+/// nodes at which its proposals have yet to arrive will not be able to tell.
+pub(super) fn unnoticed_crash(
+    run: &Run,
+    request: &RequestState,
+    attempt: &TallyView,
+) -> Option<Reason> {
+    run.protocol().extensions().open_votes?;
+    let proposer = attempt.tally.collector;
+    let (world, running) = (&run.cursor().world, run.running_nodes());
+    let mut proposals = world.in_flight().filter(|message| {
+        message.key.from == proposer.into()
+            && matches!(&message.body, MessageBody::Protocol(body)
+                if run.protocol().command_in(body) == Some(request.command))
+    });
+    let is_spreading = has_collector_crashed(run, attempt)
+        && !running.contains(proposer)
+        && proposals.any(|it| it.key.to.node().is_some_and(|node| running.contains(node)));
+    is_spreading.then_some(Reason::CrashUnnoticed(proposer))
+}
+
+/// Explains a write that no node has stored, because a follower passed it on to a leader that never got it.
+pub(super) fn lost_forward(run: &Run, request: &RequestState) -> Option<Reason> {
+    let write = LogCommand {
+        request: Some(request.id),
+        command: request.command,
+    };
+    let forwards = messages_since(run, request.invoke_step).filter(|message| {
+        matches!(&message.body, MessageBody::Protocol(body)
+            if run.protocol().find_in_message(body, write) == Some(WriteForm::Request))
+    });
+    let last = forwards
+        .last()
+        .filter(|_| run.protocol().info().has_leader)?;
+    let is_lost =
+        matches!(last.status, DeliveryStatus::Lost(..)) && last.status_step < run.position().step;
+    is_lost.then_some(Reason::ForwardLost {
+        follower: last.key.from.node()?,
+        leader: last.key.to.node()?,
+    })
 }

@@ -17,7 +17,9 @@ use quorate_run::outlook::Obstacle;
 use quorate_run::{RequestState, Run};
 
 use super::attempt_judge::{has_collector_crashed, is_chosen};
-use super::{Absence, Activity, ClientOutcome, Commit, Judge, RequestProgress, StaleLeader};
+use super::{
+    Absence, Activity, ClientOutcome, Commit, DiscardCause, Judge, RequestProgress, StaleLeader,
+};
 
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Reason {
@@ -41,6 +43,10 @@ pub enum Reason {
     CollectorPaused(NodeId),
     /// The collector, the payload, crashed before it had a quorum.
     CollectorCrashed(NodeId),
+    /// The proposer, the payload, crashed before it had a quorum, but its proposals are still arriving.
+    CrashUnnoticed(NodeId),
+    /// The write was sent on to the node that `follower` took for the leader, and never arrived.
+    ForwardLost { follower: NodeId, leader: NodeId },
     /// The write is decided, although the count on the stage has too few votes.
     Uncounted {
         evidence: Evidence,
@@ -169,9 +175,14 @@ impl Judge<'_> {
             RequestProgress::TimedOut { obstacle, .. } => rivals::chosen_value(run, request)
                 .or_else(|| faults::interrupted_count(run, request, obstacle.as_ref()))
                 .or_else(|| answer_without_outcome(run, request).filter(|_| obstacle.is_none())),
-            RequestProgress::Discarded { .. } => adopted()
+            RequestProgress::Discarded { cause, .. } => adopted()
                 .or_else(|| rivals::replaced_block(request))
-                .or_else(|| chains::spent_coin(run, request)),
+                .or_else(|| chains::spent_coin(run, request))
+                .or_else(|| match cause {
+                    DiscardCause::NeverStored => faults::lost_forward(run, request),
+                    DiscardCause::Other => faults::unnoticed_crash(run, request, attempt?),
+                    _ => None,
+                }),
             RequestProgress::Committed(commit) => self.reason_for_commit(request, commit, attempt),
             RequestProgress::Read { value, .. } => reads::ended_doubt(run, request)
                 .or_else(|| reads::overlap(self.tallies, request, attempt?, *value)),
