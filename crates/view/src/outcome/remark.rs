@@ -1,5 +1,6 @@
 //! Facts about a write that the screen is not about, without which the screen would mislead.
 
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::ClientId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
@@ -8,7 +9,7 @@ use quorate_run::{Run, WriteFate, WritePosition};
 
 use super::Answer;
 use super::doubt::latest_key;
-use super::order::{has_single_order, response_step};
+use super::order::{committed_position, has_single_order, response_step};
 
 #[derive(Clone, PartialEq, Debug)]
 pub enum WriteRemark {
@@ -20,6 +21,10 @@ pub enum WriteRemark {
     },
     /// `write` committed last, but `latest` has a later slot, and so remains the value of their key.
     EarlierSlot { write: Command, latest: Command },
+    /// The last repair has let both writes commit, and `latest` has replaced `write`.
+    Overwritten { write: Command, latest: Command },
+    /// `write` was waiting at the last fault or repair, and has been refused since for the protocol's `reason`.
+    Refused { write: Command, reason: TextKey },
     /// `write` can no longer take effect, and its client has not been told so.
     DiscardedUnnoticed { client: ClientId, write: Command },
 }
@@ -37,21 +42,55 @@ impl WriteRemark {
         })
     }
 
-    /// Reports the latest write, if the last fault or repair has ended it without its client's knowledge.
-    pub(crate) fn unnoticed_discard(run: &Run) -> Option<WriteRemark> {
+    /// Reports the latest write, if it has ended without effect since the last fault or repair.
+    pub(crate) fn recent_discard(run: &Run) -> Option<WriteRemark> {
         let request = run.requests().next_back()?;
-        let write = request.fate?;
+        let record = request.fate?;
         let fault_step = run.cursor().faults.last_change?.step;
-        let was_open = response_step(run, &request).is_none_or(|step| step > fault_step)
-            || write.since_step > fault_step + 1;
-        let is_told = Answer::of_request(&request) == Some(Answer::Failed);
-        let is_unnoticed = write.fate == WriteFate::Discarded && was_open && !is_told;
-        (is_unnoticed && run.doubt_about(&request).is_none()).then_some(
-            WriteRemark::DiscardedUnnoticed {
-                client: request.id.client,
-                write: request.command,
-            },
-        )
+        let was_waiting = response_step(run, &request).is_none_or(|step| step > fault_step);
+        let was_open = was_waiting || record.since_step > fault_step + 1;
+        if record.fate != WriteFate::Discarded || !was_open || run.doubt_about(&request).is_some() {
+            return None;
+        }
+        let (client, write) = (request.id.client, request.command);
+        match (Answer::of_request(&request), write) {
+            (Some(Answer::Failed), Command::Write { .. }) if was_waiting => {
+                let reason = run.protocol_info().refusal_reason?;
+                Some(WriteRemark::Refused { write, reason })
+            }
+            (Some(Answer::Failed), _) => None,
+            _ => Some(WriteRemark::DiscardedUnnoticed { client, write }),
+        }
+    }
+
+    /// Accounts for a write that no node shows, although it has just committed. For example, a heal releases a
+    /// write on each side of a partition. Both clients get an ok, but the nodes keep only one value.
+    pub(crate) fn overwritten(run: &Run) -> Option<WriteRemark> {
+        let repair = run
+            .cursor()
+            .faults
+            .last_change
+            .filter(|it| it.is_repair())?;
+        let key = latest_key(run)?;
+        let recent: Vec<_> = run.recent_requests().collect();
+        if recent[0].invoke_step > repair.step
+            || !has_single_order(run, &run.protocol_info(), &recent)
+        {
+            return None;
+        }
+        let mut released: Vec<_> = recent
+            .iter()
+            .filter(|it| matches!(it.command, Command::Write { key: own, .. } if own == key))
+            .filter(|it| it.fate.and_then(|write| write.commit_step) > Some(repair.step))
+            .filter_map(|it| Some((committed_position(it)?, it.command)))
+            .collect();
+        released.sort_by_key(|(position, _)| *position);
+        match released[..] {
+            [.., (_, write), (_, latest)] if write != latest => {
+                Some(WriteRemark::Overwritten { write, latest })
+            }
+            _ => None,
+        }
     }
 
     /// Explains a write that seems lost, because it has committed after the write that replaces it.

@@ -41,7 +41,9 @@ pub(super) fn remarks(run: &Run, cluster: &ClusterView, lines: &[StatusLine]) ->
     let on_writes = [
         WriteRemark::unlearned_choice(run).filter(|_| !is_choice_told),
         unreported_outcome(run, lines),
-        WriteRemark::earlier_slot(run).filter(|_| cluster.load.is_none()),
+        WriteRemark::earlier_slot(run)
+            .or_else(|| WriteRemark::overwritten(run))
+            .filter(|_| cluster.load.is_none()),
     ];
     let replies = lines
         .iter()
@@ -107,7 +109,7 @@ fn unreported_outcome(run: &Run, lines: &[StatusLine]) -> Option<WriteRemark> {
     lines
         .iter()
         .all(is_about_cluster)
-        .then(|| WriteRemark::unnoticed_discard(run))?
+        .then(|| WriteRemark::recent_discard(run))?
 }
 
 /// Warns that a side which shows a successful request has lost its quorum since that was made.

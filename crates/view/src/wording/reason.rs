@@ -308,6 +308,12 @@ impl WriteRemark {
             WriteRemark::EarlierSlot { write, latest } => {
                 msg!("status.earlier_slot", write = write, latest = latest)
             }
+            WriteRemark::Overwritten { write, latest } => {
+                msg!("status.overwritten", write = write, latest = latest)
+            }
+            WriteRemark::Refused { write, reason } => {
+                msg!("status.refused_since", write = write, reason = reason)
+            }
             WriteRemark::DiscardedUnnoticed { client, write } => msg!(
                 "status.discarded_unnoticed",
                 request = request_name(write),
