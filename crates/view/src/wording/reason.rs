@@ -165,6 +165,23 @@ impl RequestOutcome {
                     value = self.describe_value_read()?
                 )
             }
+            Reason::LeaderConfirmed(node) => msg!(
+                "reason.leader_confirmed",
+                votes = describe_votes(tally?),
+                node = node,
+                role = vocabulary.leader,
+                value = self.describe_value_read()?
+            ),
+            Reason::ReadInLog => msg!(
+                "reason.read_in_log",
+                votes = describe_votes(tally?),
+                value = self.describe_value_read()?
+            ),
+            Reason::ReadLocally(node) => msg!(
+                "reason.read_locally",
+                node = node,
+                value = self.describe_value_read()?
+            ),
             Reason::DoubtEnded(write) => {
                 msg!(
                     "reason.doubt_ended",

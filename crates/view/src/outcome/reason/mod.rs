@@ -93,6 +93,12 @@ pub enum Reason {
     QuorumsOverlap(NodeSet),
     /// The read has missed the given write, because no node is in the quorums of both.
     QuorumsDisjoint(Command),
+    /// This leader has answered the read once a quorum had confirmed that it still leads.
+    LeaderConfirmed(NodeId),
+    /// The read has taken a slot of the log, like a write.
+    ReadInLog,
+    /// This node has answered the read as soon as it arrived.
+    ReadLocally(NodeId),
     /// The read had to wait until a write in doubt, the payload, was aborted.
     DoubtEnded(Command),
 }
@@ -122,6 +128,9 @@ impl Reason {
                 | Reason::LeaseExpired
                 | Reason::QuorumsOverlap(_)
                 | Reason::QuorumsDisjoint(_)
+                | Reason::LeaderConfirmed(_)
+                | Reason::ReadInLog
+                | Reason::ReadLocally(_)
                 | Reason::DoubtEnded(_)
         )
     }
@@ -184,8 +193,10 @@ impl Judge<'_> {
                     _ => None,
                 }),
             RequestProgress::Committed(commit) => self.reason_for_commit(request, commit, attempt),
-            RequestProgress::Read { value, .. } => reads::ended_doubt(run, request)
-                .or_else(|| reads::overlap(self.tallies, request, attempt?, *value)),
+            RequestProgress::Read { value, missed } => reads::ended_doubt(run, request)
+                .or_else(|| reads::overlap(self.tallies, request, attempt?, *value))
+                // What a stale read has missed matters more than the way that it took.
+                .or_else(|| reads::way_served(run, request, attempt).filter(|_| missed.is_none())),
             RequestProgress::Failed => reads::unsupported(run, request),
             RequestProgress::InDoubt(_)
             | RequestProgress::Acknowledged { .. }

@@ -1,14 +1,14 @@
 //! Reasons for what a read has returned.
 
 use quorate_core::op::{Command, Response};
-use quorate_protocol_api::MessageBody;
-use quorate_protocol_api::tally::{Reply, TallyOutcome};
+use quorate_protocol_api::tally::{Reply, Subject, TallyOutcome};
 use quorate_protocol_api::view_model::TallyView;
+use quorate_protocol_api::{MessageBody, Protocol as _};
 use quorate_run::tallies::Tallies;
 use quorate_run::{RequestState, Run, WriteFate};
 
 use super::Reason;
-use crate::cluster::messages_since;
+use crate::cluster::{arrival_in, messages_since};
 use crate::outcome::ballot::MAX_RECORDS_SEARCHED;
 use crate::outcome::missed_command;
 use crate::outcome::order::response_step;
@@ -36,6 +36,35 @@ pub(super) fn overlap(
         let has_missed_it = missed_command(tallies.run, operation) == Some(written);
         (has_missed_it && shared.is_empty()).then_some(Reason::QuorumsDisjoint(written))
     }
+}
+
+/// Says how a protocol with a leader has served a read: after the leader had confirmed its role, through the
+/// log, or from one node's copy alone. `attempt` is the read's tally, if it has one.
+pub(super) fn way_served(
+    run: &Run,
+    read: &RequestState,
+    attempt: Option<&TallyView>,
+) -> Option<Reason> {
+    if !run.protocol_info().has_leader {
+        return None;
+    }
+    if let Some(tally) = attempt.map(|attempt| &attempt.tally) {
+        let is_won = tally.outcome.is_success() && tally.yes.len() > 1;
+        return match tally.subject {
+            Subject::Query { .. } if is_won && tally.replies.is_empty() => {
+                Some(Reason::LeaderConfirmed(tally.collector))
+            }
+            Subject::Value { .. } if is_won => Some(Reason::ReadInLog),
+            _ => None,
+        };
+    }
+    let answer = run.response_message(read.id.client, read.id.number)?;
+    let answer = run.trace().message(answer.0)?;
+    let trigger = arrival_in(run, answer.send_step)?;
+    let is_at_once = matches!(trigger.body, MessageBody::Request { id, .. } if id == read.id);
+    // A client that collects several replies relies on no one node.
+    let is_local = is_at_once && run.protocol().capabilities().replies_needed <= 1;
+    is_local.then_some(Reason::ReadLocally(answer.key.from.node()?))
 }
 
 /// Finds the write that kept a read in doubt, and was discarded before the read was answered.
