@@ -86,6 +86,8 @@ pub struct ProtocolInfo {
     pub featured_tool: Option<FeaturedTool>,
     /// Text key of the reason why a plain write fails, if the protocol has only one.
     pub refusal_reason: Option<TextKey>,
+    /// Text key of the name of the voters, such as "the ISR", if replicas that lag behind drop out of them.
+    pub shrinking_voters_name: Option<TextKey>,
     /// Text key of a remark on a read that misses its own client's write, if the real system prevents
     /// that.
     pub own_stale_read_note: Option<TextKey>,
@@ -151,6 +153,7 @@ impl ProtocolInfo {
             shows_election_timers: false,
             featured_tool: None,
             refusal_reason: None,
+            shrinking_voters_name: None,
             own_stale_read_note: None,
             unnoticed_leader_loss_note: None,
             byzantine_nodes_forge_replies: false,

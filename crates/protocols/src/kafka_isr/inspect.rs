@@ -90,6 +90,7 @@ impl Inspect for KafkaIsr {
             supports_append: true,
             term_name: key!("term_name.epoch"),
             commit_mark: Some(key!("kafka_isr.high_watermark")),
+            shrinking_voters_name: Some(key!("kafka_isr.the_isr")),
             refusal_reason: Some(key!("status.refusal.small_isr")),
             has_leader: true,
             shows_recovery: true,

@@ -1,15 +1,16 @@
-//! Facts about a write that the screen is not about, without which the screen would mislead.
+//! Further facts about a write, without which the screen would mislead.
 
 use quorate_core::i18n::TextKey;
-use quorate_core::ids::ClientId;
+use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
+use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::inspect::Inspect as _;
 use quorate_run::{Run, WriteFate, WritePosition};
 
-use super::Answer;
 use super::doubt::latest_key;
 use super::order::{committed_position, has_single_order, response_step};
+use super::{Answer, RequestOutcome};
 
 #[derive(Clone, PartialEq, Debug)]
 pub enum WriteRemark {
@@ -25,6 +26,12 @@ pub enum WriteRemark {
     Overwritten { write: Command, latest: Command },
     /// `write` was waiting at the last fault or repair, and has been refused since for the protocol's `reason`.
     Refused { write: Command, reason: TextKey },
+    /// Only the `voters` count for `write`, since the other replicas have dropped out of the set with this `name`.
+    FewerVoters {
+        write: Command,
+        voters: NodeSet,
+        name: TextKey,
+    },
     /// `write` can no longer take effect, and its client has not been told so.
     DiscardedUnnoticed { client: ClientId, write: Command },
 }
@@ -55,7 +62,7 @@ impl WriteRemark {
         let (client, write) = (request.id.client, request.command);
         match (Answer::of_request(&request), write) {
             (Some(Answer::Failed), Command::Write { .. }) if was_waiting => {
-                let reason = run.protocol_info().refusal_reason?;
+                let reason = run.protocol().info().refusal_reason?;
                 Some(WriteRemark::Refused { write, reason })
             }
             (Some(Answer::Failed), _) => None,
@@ -74,7 +81,7 @@ impl WriteRemark {
         let key = latest_key(run)?;
         let recent: Vec<_> = run.recent_requests().collect();
         if recent[0].invoke_step > repair.step
-            || !has_single_order(run, &run.protocol_info(), &recent)
+            || !has_single_order(run, &run.protocol().info(), &recent)
         {
             return None;
         }
@@ -91,6 +98,22 @@ impl WriteRemark {
             }
             _ => None,
         }
+    }
+
+    /// Explains a count such as "2 of 2 acks" in a cluster of three replicas.
+    pub(crate) fn fewer_voters(run: &Run, request: &RequestOutcome) -> Option<WriteRemark> {
+        let voters = request.attempt.as_ref()?.tally.voters;
+        let name = run.protocol().info().shrinking_voters_name?;
+        let protocol = run.protocol();
+        let is_left_out =
+            |node: NodeId| !voters.contains(node) && !protocol.is_external_service(node);
+        let write = request.command;
+        let has_shrunk = NodeSet::all(protocol.size()).iter().any(is_left_out);
+        has_shrunk.then_some(WriteRemark::FewerVoters {
+            write,
+            voters,
+            name,
+        })
     }
 
     /// Explains a write that seems lost, because it has committed after the write that replaces it.

@@ -41,6 +41,9 @@ pub(super) fn remarks(run: &Run, cluster: &ClusterView, lines: &[StatusLine]) ->
     let on_writes = [
         WriteRemark::unlearned_choice(run).filter(|_| !is_choice_told),
         unreported_outcome(run, lines),
+        lines
+            .iter()
+            .find_map(|line| WriteRemark::fewer_voters(run, line.request()?)),
         WriteRemark::earlier_slot(run)
             .or_else(|| WriteRemark::overwritten(run))
             .filter(|_| cluster.load.is_none()),

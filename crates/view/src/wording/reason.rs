@@ -331,6 +331,16 @@ impl WriteRemark {
             WriteRemark::Refused { write, reason } => {
                 msg!("status.refused_since", write = write, reason = reason)
             }
+            WriteRemark::FewerVoters {
+                write,
+                voters,
+                name,
+            } => msg!(
+                "status.fewer_voters",
+                nodes = voters,
+                request = request_name(write),
+                name = name
+            ),
             WriteRemark::DiscardedUnnoticed { client, write } => msg!(
                 "status.discarded_unnoticed",
                 request = request_name(write),

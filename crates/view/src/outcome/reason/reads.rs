@@ -1,6 +1,7 @@
 //! Reasons for what a read has returned.
 
 use quorate_core::op::{Command, Response};
+use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::tally::{Reply, Subject, TallyOutcome};
 use quorate_protocol_api::view_model::TallyView;
 use quorate_protocol_api::{MessageBody, Protocol as _};
@@ -45,7 +46,7 @@ pub(super) fn way_served(
     read: &RequestState,
     attempt: Option<&TallyView>,
 ) -> Option<Reason> {
-    if !run.protocol_info().has_leader {
+    if !run.protocol().info().has_leader {
         return None;
     }
     if let Some(tally) = attempt.map(|attempt| &attempt.tally) {
