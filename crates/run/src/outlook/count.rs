@@ -69,12 +69,17 @@ impl<'a> Reach<'a> {
     }
 }
 
-/// Returns whether a quorum has answered or still can. A node that has voted against this attempt
-/// may vote for the next one, unless it refuses.
+/// Returns whether a quorum has answered or still can.
 pub(super) fn hears_quorum(view: &TallyView) -> bool {
+    view.tally.is_quorum(heard_voters(view))
+}
+
+/// Returns the voters that have answered or still can. A node that has voted against this attempt
+/// may vote for the next one, unless it refuses.
+pub(super) fn heard_voters(view: &TallyView) -> NodeSet {
     let tally = &view.tally;
     let heard = tally.yes.union(tally.no).difference(tally.refusers());
-    tally.is_quorum(heard.union(view.possible))
+    heard.union(view.possible)
 }
 
 impl Cursor {

@@ -140,7 +140,10 @@ impl<'a> Situation<'a> {
             return false;
         }
         let by_count = match self.short_open_tally() {
-            Some(view) => !count::hears_quorum(view) || self.rejection().is_some(),
+            Some(view) => {
+                !count::hears_quorum(view) && !self.may_need_fewer(view)
+                    || self.rejection().is_some()
+            }
             None if self.doubt().is_some() => true,
             // A waiting message may carry the result, and no probe can tell.
             None if self.run.is_manual() => false,
@@ -151,6 +154,18 @@ impl<'a> Situation<'a> {
         };
         let by_count = by_count || self.lacks_chosen_replicas();
         self.prediction().unwrap_or(by_count)
+    }
+
+    /// Returns whether the nodes that a collector can hear are enough for the protocol, although they are too few
+    /// for its attempt. Fast Paxos then falls back to a majority, and Kafka shrinks its ISR.
+    fn may_need_fewer(&self, attempt: &TallyView) -> bool {
+        let cursor = &self.run.cursor;
+        let heard = count::heard_voters(attempt);
+        self.request.replicas.is_none()
+            && cursor.running(heard).contains(attempt.tally.collector)
+            && cursor
+                .monitor
+                .can_serve(self.run.protocol(), cursor.running(heard))
     }
 
     /// Returns whether a refusal may still be on its way. It is an answer, so the vote goes on until it

@@ -4,6 +4,7 @@
 
 #![cfg(not(target_arch = "wasm32"))]
 
+mod fast_path;
 mod invariants;
 mod misreports;
 mod model;
