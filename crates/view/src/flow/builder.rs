@@ -3,7 +3,7 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_core::op::Command;
+use quorate_core::op::{Command, Response};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::tally::Subject;
 use quorate_protocol_api::view_model::{Counting, RoleKind};
@@ -144,7 +144,7 @@ impl<'a> ChartBuilder<'a> {
         // The request may have gone to a node that has been deposed, or is about to be.
         let has_leader = self.nodes.iter().any(|node| self.leads(node));
         let is_counted = tally.is_some_and(|tally| tally.request.is_some());
-        let (reply, reply_label, reply_tone) = match (traffic.response, traffic.deferral) {
+        let (reply, reply_label, reply_tone) = match (traffic.response, self.deferral(request)) {
             (None, Some((node, deferral))) => {
                 let label = text::deferral(deferral, other_than_collector(node));
                 (Passage::Delivered, label, Tone::Pending)
@@ -178,6 +178,17 @@ impl<'a> ChartBuilder<'a> {
             reply_label,
             reply_tone,
         }
+    }
+
+    /// Returns the last reply that has put a request off, and its sender. A new leader makes it outdated, unless
+    /// it redirects to that leader.
+    fn deferral(&self, request: &Request) -> Option<(NodeId, Response)> {
+        let (sender, reply) = request.traffic.deferral?;
+        let is_elected = self.tally().is_some_and(|it| it.outcome.is_elected());
+        let is_new = |node: &NodeId| self.leads(*node) && (is_elected || *node != sender);
+        let new_leader = self.collector_node().filter(is_new);
+        let is_current = new_leader.is_none_or(|node| reply == Response::Redirect(node));
+        is_current.then_some((sender, reply))
     }
 
     fn collector(&self) -> Collector {

@@ -283,6 +283,36 @@ fn request_that_waits_for_an_election_shows_who_got_it_and_what_that_node_said()
 }
 
 #[test]
+fn unavailable_does_not_stay_beside_a_new_leader() {
+    let mut run = settled_run("raft", &[("nodes", "3")]);
+    let leader = run.newest_leader().expect("a leader has been elected");
+    let [first, second] = [1, 2].map(|offset| NodeId((leader.0 + offset) % 3));
+    act(&mut run, Action::Kill(leader));
+    act(&mut run, Action::Kill(second));
+    wait(&mut run, 3_000);
+    write(&mut run, 0, first, 1);
+    wait(&mut run, 500);
+    let says_unavailable = |run: &Run| {
+        let edges = chart_of(run, 0).request;
+        let labels = edges.iter().flat_map(|edges| &edges.reply_label);
+        let mut labels = labels.map(|label| render(label, Lang::En));
+        labels.any(|label| label.contains("unavailable"))
+    };
+    assert!(says_unavailable(&run));
+
+    act(&mut run, Action::Restart(second));
+    let mut steps = 0..1_000;
+    while run.newest_leader().is_none() {
+        steps.next().expect("two of three nodes elect a leader");
+        run.step_forward();
+    }
+    for _ in 0..5 {
+        assert!(!says_unavailable(&run), "at {:?}", run.position());
+        run.step_forward();
+    }
+}
+
+#[test]
 fn message_to_a_service_does_not_label_the_edges_to_the_voters() {
     let mut run = write_status::cluster(("kafka_isr", &[]), 3);
     write_status::cut_off_leader(&mut run, 1);
