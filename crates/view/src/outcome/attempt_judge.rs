@@ -39,12 +39,12 @@ impl<'a> Judge<'a> {
                 && other.subject.slot().is_some()
         };
         let peers = nearby.iter().filter(is_peer);
-        let view = self.current_view(record);
+        let attempt = self.current_view(record);
         let request = requests.iter().find(|it| Some(it.id) == tally.request);
         let promises = self.promises(tally);
         Attempt {
-            outcome: self.attempt_outcome(&view, request, nearby),
-            view,
+            outcome: self.attempt_outcome(&attempt, request, nearby),
+            view: attempt,
             side: 0,
             is_collector_deposed: run.successor_of(tally).is_some(),
             shortfall_name: run.protocol().labels().shortfall_name(tally),
@@ -57,53 +57,54 @@ impl<'a> Judge<'a> {
     /// Returns the view of a tally, without the refusals that no longer hold.
     pub(super) fn current_view(self, record: &TallyRecord) -> TallyView {
         let tally = &record.tally;
-        let mut view = self.tallies.view(record);
+        let mut attempt = self.tallies.view(record);
         if tally.is_decision() {
             // The collector has stopped counting, so it does not record that these nodes now vote yes.
             let refusing = self.run.cursor().world.refusing_nodes();
             let withdrawn = tally.refusers().difference(refusing);
-            view.tally.no = tally.no.difference(withdrawn);
-            view.tally
+            attempt.tally.no = tally.no.difference(withdrawn);
+            attempt
+                .tally
                 .replies
                 .retain(|(node, _)| !withdrawn.contains(*node));
         }
-        view
+        attempt
     }
 
     fn attempt_outcome(
         self,
-        view: &TallyView,
+        attempt: &TallyView,
         request: Option<&RequestOutcome>,
         nearby: &[&'a TallyRecord],
     ) -> AttemptOutcome {
-        let write = view.tally.request.and_then(|id| self.run.fate(id));
+        let write = attempt.tally.request.and_then(|id| self.run.fate(id));
         let progress = request.map(|request| &request.progress);
         match write.map(|write| (write.fate, write)) {
             Some((WriteFate::Lost, _)) => AttemptOutcome::Lost,
-            _ if view.tally.outcome.is_success() => self.won_outcome(view, request, nearby),
-            Some((WriteFate::Committed, write)) => self.outcome_beside_commit(view, write),
-            _ if is_chosen(self.run, &view.tally) => self.decided_elsewhere(&view.tally),
+            _ if attempt.tally.outcome.is_success() => self.won_outcome(attempt, request, nearby),
+            Some((WriteFate::Committed, write)) => self.outcome_beside_commit(attempt, write),
+            _ if is_chosen(self.run, &attempt.tally) => self.decided_elsewhere(&attempt.tally),
             Some((WriteFate::Discarded, write))
                 if progress.is_none_or(|it| matches!(it, RequestProgress::Discarded { .. })) =>
             {
-                self.discarded_outcome(view, write, progress)
+                self.discarded_outcome(attempt, write, progress)
             }
-            _ => self.undecided_outcome(view, request),
+            _ => self.undecided_outcome(attempt, request),
         }
     }
 
     /// Returns the outcome of an attempt that has its quorum.
     fn won_outcome(
         self,
-        view: &TallyView,
+        attempt: &TallyView,
         request: Option<&RequestOutcome>,
         nearby: &[&'a TallyRecord],
     ) -> AttemptOutcome {
-        let tally = &view.tally;
+        let tally = &attempt.tally;
         let state = tally.request.and_then(|id| self.run.request(id));
         let answer = state.as_ref().and_then(Answer::of_request);
         let conflict = self.conflict(tally, nearby);
-        match AttemptOutcome::of_votes(view) {
+        match AttemptOutcome::of_votes(attempt) {
             AttemptOutcome::Elected { .. } => AttemptOutcome::Elected {
                 still_leads: self.run.acts_as_leader(tally.collector),
             },
@@ -124,8 +125,8 @@ impl<'a> Judge<'a> {
     }
 
     /// Returns the outcome of an attempt without a quorum whose write is committed nevertheless.
-    fn outcome_beside_commit(self, view: &TallyView, write: FateRecord) -> AttemptOutcome {
-        let tally = &view.tally;
+    fn outcome_beside_commit(self, attempt: &TallyView, write: FateRecord) -> AttemptOutcome {
+        let tally = &attempt.tally;
         if tally.outcome.is_open() {
             self.decided_elsewhere(tally)
         } else if matches!(tally.subject, Subject::Store { .. })
@@ -162,14 +163,14 @@ impl<'a> Judge<'a> {
     /// Returns the outcome of an attempt without a quorum whose write can no longer take effect.
     fn discarded_outcome(
         self,
-        view: &TallyView,
+        attempt: &TallyView,
         write: FateRecord,
         progress: Option<&RequestProgress>,
     ) -> AttemptOutcome {
-        let tally = &view.tally;
-        let by_votes = AttemptOutcome::of_votes(view);
+        let tally = &attempt.tally;
+        let by_votes = AttemptOutcome::of_votes(attempt);
         // The votes are the reason if they have ended the attempt, and no other write has interfered.
-        let is_ended_by_votes = !tally.outcome.is_open() && !view.is_reachable();
+        let is_ended_by_votes = !tally.outcome.is_open() && !attempt.is_reachable();
         let refusal = match progress {
             Some(RequestProgress::Discarded {
                 cause: DiscardCause::Refused(reason),
@@ -181,7 +182,9 @@ impl<'a> Judge<'a> {
             _ if by_votes == AttemptOutcome::Outvoted => return by_votes,
             _ if is_ended_by_votes && write.replaced_by.is_none() => return by_votes,
             _ if by_votes == AttemptOutcome::NoQuorum => Discard::NoQuorum,
-            _ if has_collector_crashed(self.run, view) => return AttemptOutcome::CollectorCrashed,
+            _ if has_collector_crashed(self.run, attempt) => {
+                return AttemptOutcome::CollectorCrashed;
+            }
             (Subject::Query { .. }, _) if write.peak_holders.is_empty() => Discard::Unwritten,
             (Subject::Store { .. }, Some(other)) => Discard::Outranked(other),
             _ => refusal.map_or(Discard::Other, Discard::Refused),
@@ -192,20 +195,20 @@ impl<'a> Judge<'a> {
     /// Returns the outcome of an attempt without a quorum whose request, if it has one, is still undecided.
     fn undecided_outcome(
         self,
-        view: &TallyView,
+        attempt: &TallyView,
         request: Option<&RequestOutcome>,
     ) -> AttemptOutcome {
-        let tally = &view.tally;
+        let tally = &attempt.tally;
         let is_open = tally.outcome.is_open();
         let collector = &self.run.cursor().world.nodes[tally.collector.index()];
         let is_in_doubt =
             request.is_some_and(|it| matches!(it.progress, RequestProgress::InDoubt(_)));
         // The probe can know that the missing votes will never come, or will not be needed.
-        let own = request.filter(|it| it.attempt.as_ref() == Some(view));
+        let own = request.filter(|it| it.attempt.as_ref() == Some(attempt));
         let lacks_votes =
             own.is_some_and(|it| matches!(it.obstacle, Some(Obstacle::TooFewVotes(_))));
         let goes_on = is_open && own.is_some_and(|it| !it.is_stuck && !lacks_votes);
-        match AttemptOutcome::of_votes(view) {
+        match AttemptOutcome::of_votes(attempt) {
             AttemptOutcome::Counting | AttemptOutcome::NoQuorum
                 if is_open && collector.status == NodeStatus::Paused =>
             {
@@ -224,8 +227,8 @@ impl<'a> Judge<'a> {
             }
             AttemptOutcome::NoQuorum if goes_on && !is_in_doubt => AttemptOutcome::Counting,
             AttemptOutcome::NoQuorum | AttemptOutcome::Abandoned
-                if has_collector_crashed(self.run, view)
-                    && (is_in_doubt || view.is_reachable()) =>
+                if has_collector_crashed(self.run, attempt)
+                    && (is_in_doubt || attempt.is_reachable()) =>
             {
                 AttemptOutcome::CollectorCrashed
             }
@@ -319,7 +322,7 @@ pub(super) fn is_chosen(run: &Run, tally: &Tally) -> bool {
 }
 
 /// Returns whether an attempt was ended by a crash of its collector.
-pub(super) fn has_collector_crashed(run: &Run, view: &TallyView) -> bool {
-    let effect = run.trace().faults.at_step(view.step);
-    effect.is_some_and(|effect| effect.crashed().contains(view.tally.collector))
+pub(super) fn has_collector_crashed(run: &Run, attempt: &TallyView) -> bool {
+    let effect = run.trace().faults.at_step(attempt.step);
+    effect.is_some_and(|effect| effect.crashed().contains(attempt.tally.collector))
 }

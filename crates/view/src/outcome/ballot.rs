@@ -34,11 +34,11 @@ pub enum NoVoteCause {
 impl NoVote {
     /// Explains the first no vote of an attempt, unless the user has told that node to vote no, or the
     /// protocol gives no reason.
-    pub(crate) fn first_in(run: &Run, view: &TallyView) -> Option<NoVote> {
-        let tally = &view.tally;
+    pub(crate) fn first_in(run: &Run, attempt: &TallyView) -> Option<NoVote> {
+        let tally = &attempt.tally;
         let willing = tally.no.difference(tally.refusers());
         let node = willing.without(tally.collector).iter().next()?;
-        let message = answer(run, view, node, |tally| tally.no)?;
+        let message = answer(run, attempt, node, |tally| tally.no)?;
         // The step that sent any other message has checked rules, too, but not for this attempt.
         if message_kind(run, message).0 != MessageKind::Rejection {
             let MessageBody::Protocol(body) = &message.body else {
@@ -64,43 +64,43 @@ impl NoVote {
 }
 
 /// Returns the step in which a node has cast its yes vote in an attempt.
-pub(crate) fn voting_step(run: &Run, view: &TallyView, node: NodeId) -> Option<u64> {
-    if node == view.tally.collector {
-        return Some(first_record_with(run, view, node, |tally| tally.yes)?.step);
+pub(crate) fn voting_step(run: &Run, attempt: &TallyView, node: NodeId) -> Option<u64> {
+    if node == attempt.tally.collector {
+        return Some(first_record_with(run, attempt, node, |tally| tally.yes)?.step);
     }
-    Some(answer(run, view, node, |tally| tally.yes)?.send_step)
+    Some(answer(run, attempt, node, |tally| tally.yes)?.send_step)
 }
 
 /// Returns the step in which the collector began an attempt.
-pub(crate) fn first_step(run: &Run, view: &TallyView) -> u64 {
-    let first = records(run, view).last();
-    first.map_or(view.step, |record| record.step)
+pub(crate) fn first_step(run: &Run, attempt: &TallyView) -> u64 {
+    let first = records(run, attempt).last();
+    first.map_or(attempt.step, |record| record.step)
 }
 
 /// Returns the message that carried the vote of `node`. `voters` selects the yes or the no voters of a tally.
 fn answer<'a>(
     run: &'a Run,
-    view: &TallyView,
+    attempt: &TallyView,
     node: NodeId,
     voters: fn(&Tally) -> NodeSet,
 ) -> Option<&'a RecordedMessage> {
-    let message = arrival_in(run, first_record_with(run, view, node, voters)?.step)?;
+    let message = arrival_in(run, first_record_with(run, attempt, node, voters)?.step)?;
     (message.key.from == node.into()).then_some(message)
 }
 
 fn first_record_with<'a>(
     run: &'a Run,
-    view: &TallyView,
+    attempt: &TallyView,
     node: NodeId,
     voters: fn(&Tally) -> NodeSet,
 ) -> Option<&'a TallyRecord> {
-    let with_node = records(run, view).take_while(|it| voters(&it.tally).contains(node));
+    let with_node = records(run, attempt).take_while(|it| voters(&it.tally).contains(node));
     with_node.last()
 }
 
 /// Returns the tallies of an attempt, newest first.
-fn records<'a>(run: &'a Run, view: &TallyView) -> impl Iterator<Item = &'a TallyRecord> {
-    let (tally, last_step) = (&view.tally, view.step);
+fn records<'a>(run: &'a Run, attempt: &TallyView) -> impl Iterator<Item = &'a TallyRecord> {
+    let (tally, last_step) = (&attempt.tally, attempt.step);
     let all = run
         .trace()
         .tallies

@@ -52,8 +52,9 @@ impl Contrast {
             _ => return None,
         };
         let votes = second.attempt.as_ref()?;
-        let is_within =
-            |view: &TallyView, side: Condition| view.tally.yes.difference(side.running).is_empty();
+        let is_within = |attempt: &TallyView, side: Condition| {
+            attempt.tally.yes.difference(side.running).is_empty()
+        };
         let is_caused_by_partition = majority.availability == SideAvailability::Quorum
             && minority.availability == SideAvailability::NoQuorum
             && is_within(quorum, majority)

@@ -22,8 +22,8 @@ fn has_missed_abort(run: &Run, node: NodeId, write: &RequestState) -> bool {
         .fate
         .is_some_and(|it| it.fate == WriteFate::Discarded && it.replaced_by.is_none());
     let network = &run.cursor().world.network;
-    let is_cut_off = |view: TallyView| {
-        let collector = view.tally.collector;
+    let is_cut_off = |attempt: TallyView| {
+        let collector = attempt.tally.collector;
         collector != node && !network.is_connected(collector.into(), node.into())
     };
     is_given_up && run.tally_for(write.id).is_some_and(is_cut_off)

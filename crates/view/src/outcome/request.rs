@@ -26,8 +26,8 @@ pub struct RequestOutcome {
     pub progress: RequestProgress,
     /// Why the request has this outcome, if the run shows a reason that `progress` does not give.
     pub reason: Option<Reason>,
-    /// The index of the network component in which the request is or was handled. Index 0 is the largest.
-    pub component: usize,
+    /// The index of the side on which the request is or was handled. Index 0 is the largest.
+    pub side: usize,
     pub(crate) invoke_step: u64,
     /// The answer that a node has sent, even if it has not reached the client.
     pub(crate) reply: Option<Answer>,
@@ -98,7 +98,7 @@ impl<'a> Judge<'a> {
             command: state.command,
             reason: self.reason(&state, &progress, facts.tally.as_ref()),
             progress,
-            component: facts.component,
+            side: facts.side,
             invoke_step: state.invoke_step,
             reply: facts.reply(),
             is_awaited: state.answered.is_none(),
@@ -116,21 +116,21 @@ impl<'a> Judge<'a> {
     fn facts(self, state: RequestState, tally: Option<TallyView>) -> Facts<'a> {
         let run = self.run;
         let outlook = request_outlook(run, &state, self.diagnosis);
-        let short = tally.as_ref().filter(|view| view.tally.is_short());
+        let short = tally.as_ref().filter(|attempt| attempt.tally.is_short());
         let obstacle = match (outlook.obstacle(), short) {
-            (Some(Obstacle::TooFewVotes(_)), Some(view)) => {
-                Some(Obstacle::TooFewVotes(view.clone()))
+            (Some(Obstacle::TooFewVotes(_)), Some(attempt)) => {
+                Some(Obstacle::TooFewVotes(attempt.clone()))
             }
             (obstacle, _) => obstacle.cloned(),
         };
-        let components = run.components();
-        let component = run.side_of(&state, &components);
+        let sides = run.components();
+        let side = run.side_of(&state, &sides);
         Facts {
             run,
             state,
             summary: RequestSummary::new(run, &state),
-            component,
-            side: components[component],
+            side,
+            nodes: sides[side],
             tally,
             is_stuck: outlook.is_stuck(),
             obstacle,
@@ -143,9 +143,9 @@ struct Facts<'a> {
     run: &'a Run,
     state: RequestState,
     summary: RequestSummary,
-    component: usize,
-    /// The nodes of `component`.
-    side: NodeSet,
+    side: usize,
+    /// The nodes of `side`.
+    nodes: NodeSet,
     tally: Option<TallyView>,
     is_stuck: bool,
     obstacle: Option<Obstacle>,
@@ -159,7 +159,7 @@ impl Facts<'_> {
         let since = self
             .tally
             .as_ref()
-            .map_or(self.state.invoke_step, |view| view.step);
+            .map_or(self.state.invoke_step, |attempt| attempt.step);
         let replies = messages_since(self.run, since).filter_map(|message| match message.body {
             // A forged reply settles nothing unless the client believes it.
             MessageBody::Response { id, response } if id == self.state.id => {
@@ -185,7 +185,7 @@ impl Facts<'_> {
 
     fn doubt(&self) -> Option<Doubt> {
         let doubt = self.run.doubt_about(&self.state)?;
-        let running = self.side.intersection(self.run.running_nodes());
+        let running = self.nodes.intersection(self.run.running_nodes());
         doubt
             .known_to
             .intersection(running)
@@ -243,16 +243,16 @@ impl Facts<'_> {
         let id = self.state.id;
         let world = &run.cursor().world;
         // At the step that completes a quorum, the stage does not show the next phase yet.
-        let is_current = |view: &&TallyView| {
-            let outcome = view.tally.outcome;
-            outcome.is_open() || outcome.is_success() && run.last_step() == Some(view.step)
+        let is_current = |attempt: &&TallyView| {
+            let outcome = attempt.tally.outcome;
+            outcome.is_open() || outcome.is_success() && run.last_step() == Some(attempt.step)
         };
-        if let Some(view) = self.tally.as_ref().filter(is_current) {
-            return Activity::Voting(view.clone());
+        if let Some(attempt) = self.tally.as_ref().filter(is_current) {
+            return Activity::Voting(attempt.clone());
         }
         let mut payments = run.pending_payments().into_iter();
         let payment =
-            payments.find(|(node, payment)| payment.request == id && self.side.contains(*node));
+            payments.find(|(node, payment)| payment.request == id && self.nodes.contains(*node));
         if let Some((node, payment)) = payment {
             let confirmation = payment.confirmation;
             return Activity::Confirming { node, confirmation };
@@ -270,12 +270,12 @@ impl Facts<'_> {
         let node = run.running_nodes().iter().find(is_processing);
         match &self.tally {
             // The count of a read stays on the stage until the reply arrives.
-            Some(view)
+            Some(attempt)
                 if node.is_none()
-                    && view.tally.outcome.is_success()
+                    && attempt.tally.outcome.is_success()
                     && !self.state.command.is_write() =>
             {
-                Activity::Voting(view.clone())
+                Activity::Voting(attempt.clone())
             }
             _ => Activity::Waiting { node },
         }
@@ -285,7 +285,7 @@ impl Facts<'_> {
         let has_failed = self.summary == RequestSummary::DiscardedAfterFailure;
         let is_plain = matches!(self.state.command, Command::Write { .. });
         let refusal = self.run.protocol().info().refusal_reason;
-        let tally = self.tally.as_ref().map(|view| &view.tally);
+        let tally = self.tally.as_ref().map(|attempt| &attempt.tally);
         let was_outvoted = tally.is_some_and(|tally| tally.outcome == TallyOutcome::Rejected);
         match (refusal, write.replaced_by, &self.obstacle) {
             (Some(reason), ..) if has_failed && is_plain => DiscardCause::Refused(reason),
@@ -297,10 +297,10 @@ impl Facts<'_> {
             (.., Some(Obstacle::Undelivered(node))) => DiscardCause::Undelivered(*node),
             // A quorum may have stored the write, but its collector has not heard so.
             _ if has_failed
-                && let Some(view) = self.tally.as_ref()
-                && view.tally.is_short() =>
+                && let Some(attempt) = self.tally.as_ref()
+                && attempt.tally.is_short() =>
             {
-                DiscardCause::Aborted(Box::new(Obstacle::TooFewVotes(view.clone())))
+                DiscardCause::Aborted(Box::new(Obstacle::TooFewVotes(attempt.clone())))
             }
             _ if write.peak_holders.is_empty() => DiscardCause::NeverStored,
             _ => DiscardCause::Other,
@@ -312,14 +312,14 @@ impl Facts<'_> {
             return risk;
         }
         // A count would mislead if the collector needed no vote but its own.
-        let quorum = self.tally.as_ref().filter(|view| {
-            view.tally.outcome == TallyOutcome::Committed && view.tally.yes.len() > 1
+        let quorum = self.tally.as_ref().filter(|attempt| {
+            attempt.tally.outcome == TallyOutcome::Committed && attempt.tally.yes.len() > 1
         });
         match quorum {
             _ if self.summary == RequestSummary::CommittedAfterTimeout => Commit::AfterTimeout,
             _ if self.summary == RequestSummary::CommittedAfterFailure => Commit::ReportedFailed,
-            Some(view)
-                if let Some(later) = self.run.deciding_entry(&view.tally, view.step)
+            Some(attempt)
+                if let Some(later) = self.run.deciding_entry(&attempt.tally, attempt.step)
                     && let Some(command) = later.tally.subject.command() =>
             {
                 Commit::Indirect(command)
@@ -327,7 +327,7 @@ impl Facts<'_> {
             _ if let Some(other) = self.run.write_before_retry(&self.state) => {
                 Commit::RetriedAfter(other)
             }
-            Some(view) => Commit::Quorum(view.clone()),
+            Some(attempt) => Commit::Quorum(attempt.clone()),
             None if let Some(other) = self.overtaking_write(write) => Commit::Overtaken(other),
             None => Commit::Stored,
         }

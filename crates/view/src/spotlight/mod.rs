@@ -172,8 +172,8 @@ impl Spotlight {
 
     /// Returns a vote that belongs to no request and can still succeed, such as an election.
     pub fn internal_vote(&self) -> Option<&Attempt> {
-        let mut tallies = self.attempts.iter();
-        tallies.find(|shown| shown.tally.request.is_none() && is_under_way(shown))
+        let mut attempts = self.attempts.iter();
+        attempts.find(|shown| shown.tally.request.is_none() && is_under_way(shown))
     }
 
     /// Returns `true` if the spotlight changes as soon as time moves on, even without an event.
@@ -183,8 +183,8 @@ impl Spotlight {
 
     /// Returns whether `command` is one of two that the stage shows as decided in one slot.
     pub fn is_in_conflict(&self, command: Command) -> bool {
-        let mut tallies = self.attempts.iter();
-        tallies.any(|shown| shown.conflicting_commands().any(|other| other == command))
+        let mut attempts = self.attempts.iter();
+        attempts.any(|shown| shown.conflicting_commands().any(|other| other == command))
     }
 }
 

@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 
 use quorate_run::Run;
 
-use super::lines::{lost_keys, obstruction};
+use super::lines::{lost_keys, obstacle};
 use super::{StatusKind, StatusLine};
 use crate::ClusterView;
 use crate::outcome::{Activity, Commit, RequestProgress};
@@ -19,12 +19,12 @@ pub(super) fn derive(run: &Run, cluster: &ClusterView, is_violated: bool) -> Sta
     if is_violated {
         return StatusKind::Violated;
     }
-    let obstruction = obstruction(run, cluster);
-    let is_voting = match obstruction {
+    let obstacle = obstacle(run, cluster);
+    let is_voting = match obstacle {
         Some(ref line) => matches!(line, StatusLine::Vote(_) | StatusLine::Dissent(_)),
         None => cluster.spotlight.ongoing_vote.is_some(),
     };
-    let of_cluster = match obstruction {
+    let of_cluster = match obstacle {
         Some(StatusLine::AllDown | StatusLine::Unavailable) => Some(StatusKind::Blocked),
         Some(_) => Some(StatusKind::Working),
         None => is_voting.then_some(StatusKind::Working),

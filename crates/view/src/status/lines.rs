@@ -21,10 +21,10 @@ pub(super) fn lines(
     cluster: &ClusterView,
     violation: Option<&PropertyState>,
 ) -> Vec<StatusLine> {
-    let obstruction = obstruction(run, cluster);
+    let obstacle = obstacle(run, cluster);
     let under_load = cluster.load.clone().map(|load| {
         let running = cluster.running_nodes();
-        obstruction
+        obstacle
             .clone()
             .unwrap_or(StatusLine::UnderLoad { load, running })
     });
@@ -37,10 +37,10 @@ pub(super) fn lines(
             .and_then(|lost| cluster.spotlight.request(lost.id));
         return loss.map(request_line).into_iter().chain([line]).collect();
     }
-    let mut lines = scene_lines(cluster, obstruction.as_ref());
+    let mut lines = scene_lines(cluster, obstacle.as_ref());
     if lines.is_empty() {
         let leader = run.newest_leader();
-        lines.push(obstruction.unwrap_or(StatusLine::Ready { leader }));
+        lines.push(obstacle.unwrap_or(StatusLine::Ready { leader }));
     }
     lines
 }
@@ -62,10 +62,10 @@ fn violation_line(run: &Run, state: &PropertyState) -> StatusLine {
 
 /// Returns a line for each side that has something to say. Requests come first, starting with
 /// that of the larger side.
-fn scene_lines(cluster: &ClusterView, obstruction: Option<&StatusLine>) -> Vec<StatusLine> {
+fn scene_lines(cluster: &ClusterView, obstacle: Option<&StatusLine>) -> Vec<StatusLine> {
     let mut lines = Vec::new();
     for (side, scene) in cluster.spotlight.scenes.iter().enumerate() {
-        let line = scene_line(cluster, side, scene, obstruction);
+        let line = scene_line(cluster, side, scene, obstacle);
         lines.extend(line.filter(|line| !lines.contains(line)));
     }
     if lines.len() > MAX_LINES {
@@ -90,10 +90,7 @@ fn scene_lines(cluster: &ClusterView, obstruction: Option<&StatusLine>) -> Vec<S
         });
         lines.truncate(MAX_LINES);
     }
-    lines.sort_by_key(|line| {
-        line.request()
-            .map_or(usize::MAX, |request| request.component)
-    });
+    lines.sort_by_key(|line| line.request().map_or(usize::MAX, |request| request.side));
     lines
 }
 
@@ -101,7 +98,7 @@ fn scene_line(
     cluster: &ClusterView,
     side: usize,
     scene: &Scene,
-    obstruction: Option<&StatusLine>,
+    obstacle: Option<&StatusLine>,
 ) -> Option<StatusLine> {
     let spotlight = &cluster.spotlight;
     match scene.topic {
@@ -117,10 +114,10 @@ fn scene_line(
                 }
             };
             // What blocks writes need not block a read.
-            let obstruction = obstruction
+            let obstacle = obstacle
                 .filter(|_| says_little && request.command.is_write())
                 .cloned();
-            obstruction.or_else(|| Some(request_line(request)))
+            obstacle.or_else(|| Some(request_line(request)))
         }
         Topic::Vote if let Some(condition) = scene.winner.and(scene.condition) => {
             let election = spotlight.first_attempt(side)?.view.clone();
@@ -159,7 +156,7 @@ fn request_line(request: &RequestOutcome) -> StatusLine {
 }
 
 /// Returns what keeps the cluster, or one of its nodes, from serving requests at the moment.
-pub(super) fn obstruction(run: &Run, cluster: &ClusterView) -> Option<StatusLine> {
+pub(super) fn obstacle(run: &Run, cluster: &ClusterView) -> Option<StatusLine> {
     let spotlight = &cluster.spotlight;
     if cluster.running_nodes().is_empty() {
         Some(StatusLine::AllDown)

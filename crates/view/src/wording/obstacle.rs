@@ -51,15 +51,15 @@ pub(super) fn describe_obstacle(
 ) -> LocalizedMsg {
     match obstacle {
         // The count stops at the deciding no, so it may lack yes votes that arrive later.
-        Obstacle::TooFewVotes(view) if view.tally.is_outvoted() => {
-            let nodes = view.tally.refusers();
+        Obstacle::TooFewVotes(attempt) if attempt.tally.is_outvoted() => {
+            let nodes = attempt.tally.refusers();
             msg!("status.outvoted", request = request, nodes = nodes)
         }
-        Obstacle::TooFewVotes(view) => msg!(
+        Obstacle::TooFewVotes(attempt) => msg!(
             "status.too_few_votes",
-            request = counted_part(&view.tally, request),
-            votes = describe_votes(&view.tally),
-            reason = shortfall_reason(&view.tally)
+            request = counted_part(&attempt.tally, request),
+            votes = describe_votes(&attempt.tally),
+            reason = shortfall_reason(&attempt.tally)
         ),
         Obstacle::TooFewNodes(shortage) => describe_shortage(*shortage, request, tense),
         Obstacle::TooFewChosen { chosen, choice } if choice.quorum.size().is_none() => msg!(

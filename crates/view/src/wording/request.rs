@@ -150,7 +150,7 @@ fn describe_activity(
             msg!("status.waiting"),
             msg!("status.waiting.on_node", node = *node, request = request),
         ),
-        Activity::Voting(view) => describe_phase(view, vocabulary),
+        Activity::Voting(attempt) => describe_phase(attempt, vocabulary),
         Activity::Confirming { node, confirmation } => (
             msg!("status.confirming"),
             describe_confirmation(*confirmation, *node, request),
@@ -272,7 +272,10 @@ fn describe_commit(
 ) -> Statement {
     let decided = msg!("status.phase", name = vocabulary.decided);
     match *commit {
-        Commit::Quorum(ref view) => (decided, describe_quorum(&view.tally, request, vocabulary)),
+        Commit::Quorum(ref attempt) => (
+            decided,
+            describe_quorum(&attempt.tally, request, vocabulary),
+        ),
         Commit::Indirect(other) => (
             decided,
             msg!(
@@ -413,7 +416,7 @@ fn describe_step(
         Activity::Waiting { .. } => {
             msg!("sentence.waiting", client = client, request = request)
         }
-        Activity::Voting(view) => describe_vote(view, Some(command), vocabulary),
+        Activity::Voting(attempt) => describe_vote(attempt, Some(command), vocabulary),
         Activity::Held(_) | Activity::Confirming { .. } => return None,
     })
 }
@@ -422,12 +425,12 @@ fn describe_step(
 fn shorten(progress: &RequestProgress, command: Command, is_shared: bool) -> Option<LocalizedMsg> {
     let request = request_name(command);
     let obstacle = match progress {
-        RequestProgress::Committed(Commit::Quorum(view)) => {
-            threshold(&view.tally)?;
-            let votes = describe_votes(&view.tally);
+        RequestProgress::Committed(Commit::Quorum(attempt)) => {
+            threshold(&attempt.tally)?;
+            let votes = describe_votes(&attempt.tally);
             return Some(if is_shared {
                 msg!("sentence.got", request = request, votes = votes)
-            } else if view.tally.needs_majority() {
+            } else if attempt.tally.needs_majority() {
                 msg!("sentence.majority", request = request, votes = votes)
             } else {
                 msg!("sentence.quorum", request = request, votes = votes)
@@ -446,13 +449,13 @@ fn shorten(progress: &RequestProgress, command: Command, is_shared: bool) -> Opt
         _ => return None,
     };
     match obstacle {
-        Obstacle::TooFewVotes(view) if view.tally.refusers().is_empty() => {
-            let (required, _) = threshold(&view.tally)?;
-            let request = counted_part(&view.tally, request);
-            let votes = describe_votes(&view.tally);
+        Obstacle::TooFewVotes(attempt) if attempt.tally.refusers().is_empty() => {
+            let (required, _) = threshold(&attempt.tally)?;
+            let request = counted_part(&attempt.tally, request);
+            let votes = describe_votes(&attempt.tally);
             Some(if is_shared {
                 msg!("sentence.got_only", request = request, votes = votes)
-            } else if view.tally.needs_majority() {
+            } else if attempt.tally.needs_majority() {
                 msg!("sentence.no_majority", request = request, votes = votes)
             } else {
                 msg!(

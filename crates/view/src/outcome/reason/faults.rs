@@ -1,6 +1,6 @@
 //! Reasons that involve a crash, a pause or a cut link.
 
-use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::ids::NodeId;
 use quorate_core::op::{LogCommand, Response};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect as _;
@@ -22,20 +22,20 @@ pub(super) fn interrupted_count(
     obstacle: Option<&Obstacle>,
 ) -> Option<Reason> {
     match obstacle? {
-        Obstacle::TooFewVotes(view) => stopped_collector(run, view),
+        Obstacle::TooFewVotes(attempt) => stopped_collector(run, attempt),
         // The request has reached a leader if one has counted for it.
         Obstacle::NoLeader => stopped_collector(run, &run.tally_for(request.id)?),
         _ => None,
     }
 }
 
-pub(super) fn stopped_collector(run: &Run, view: &TallyView) -> Option<Reason> {
-    let node = view.tally.collector;
+pub(super) fn stopped_collector(run: &Run, attempt: &TallyView) -> Option<Reason> {
+    let node = attempt.tally.collector;
     let is_paused = run.cursor().world.nodes[node.index()].status == NodeStatus::Paused;
-    if has_collector_crashed(run, view) {
+    if has_collector_crashed(run, attempt) {
         Some(Reason::CollectorCrashed(node))
     } else {
-        (is_paused && view.tally.outcome.is_open()).then_some(Reason::CollectorPaused(node))
+        (is_paused && attempt.tally.outcome.is_open()).then_some(Reason::CollectorPaused(node))
     }
 }
 
@@ -99,12 +99,13 @@ pub(super) fn paused_recipient(run: &Run, request: &RequestState) -> Option<Reas
 }
 
 /// Names the members of a quorum that had crashed before it was complete, or have crashed since.
-pub(super) fn voters_down(run: &Run, view: &TallyView) -> Option<Reason> {
+pub(super) fn voters_down(run: &Run, attempt: &TallyView) -> Option<Reason> {
     let crashed = run.cursor().world.fault_state().crashed;
-    let nodes = view.tally.counted_voters().intersection(crashed);
-    let earlier = run.trace().faults.during(0..view.step).last()?;
+    let nodes = attempt.tally.counted_voters().intersection(crashed);
+    let earlier = run.trace().faults.during(0..attempt.step).last()?;
     let nodes = nodes.union(
-        view.tally
+        attempt
+            .tally
             .counted_voters()
             .intersection(earlier.after.crashed),
     );
@@ -112,8 +113,8 @@ pub(super) fn voters_down(run: &Run, view: &TallyView) -> Option<Reason> {
 }
 
 /// Explains too few votes, if the same kind of fault keeps away every other voter.
-pub(super) fn missing_voters(run: &Run, view: &TallyView) -> Option<Reason> {
-    let tally = &view.tally;
+pub(super) fn missing_voters(run: &Run, attempt: &TallyView) -> Option<Reason> {
+    let tally = &attempt.tally;
     let missing = tally.voters.difference(tally.yes);
     let faults = run.cursor().world.fault_state();
     let absence = Absence::shared_by(&faults, missing, tally.collector)?;

@@ -150,18 +150,19 @@ impl Judge<'_> {
         match progress {
             RequestProgress::UnderWay(activity) | RequestProgress::NotShownYet(activity) => {
                 match activity {
-                    Activity::Voting(view) => faults::stopped_collector(run, view)
+                    Activity::Voting(attempt) => faults::stopped_collector(run, attempt)
                         .or_else(adopted)
                         .or_else(|| {
-                            uncounted(run, request, view).filter(|_| is_chosen(run, &view.tally))
+                            uncounted(run, request, attempt)
+                                .filter(|_| is_chosen(run, &attempt.tally))
                         })
-                        .or_else(|| rivals::contest(self.tallies, view)),
+                        .or_else(|| rivals::contest(self.tallies, attempt)),
                     Activity::Waiting { node: Some(node) } => {
                         adopted().or_else(|| rivals::held_lease(run, *node))
                     }
                     Activity::Waiting { node: None } => {
-                        let interrupted = attempt.filter(|view| {
-                            has_collector_crashed(run, view) && is_chosen(run, &view.tally)
+                        let interrupted = attempt.filter(|attempt| {
+                            has_collector_crashed(run, attempt) && is_chosen(run, &attempt.tally)
                         });
                         faults::cut_client_link(run, request)
                             .or_else(adopted)
@@ -176,7 +177,9 @@ impl Judge<'_> {
                     .or_else(|| match obstacle {
                         None => faults::paused_recipient(run, request)
                             .or_else(|| self.no_repair(request)),
-                        Some(Obstacle::TooFewVotes(view)) => faults::missing_voters(run, view),
+                        Some(Obstacle::TooFewVotes(attempt)) => {
+                            faults::missing_voters(run, attempt)
+                        }
                         Some(Obstacle::NoLeader) => reads::turned_away(run, request),
                         Some(_) => None,
                     })
@@ -223,10 +226,10 @@ impl Judge<'_> {
         let run = self.run;
         let uncounted = || uncounted(run, request, attempt?);
         match commit {
-            Commit::Quorum(view) => faults::cut_client_link(run, request)
-                .or_else(|| faults::voters_down(run, view))
-                .or_else(|| rivals::taken_slot(run, request, view))
-                .or_else(|| quorum::course(run, request, view)),
+            Commit::Quorum(attempt) => faults::cut_client_link(run, request)
+                .or_else(|| faults::voters_down(run, attempt))
+                .or_else(|| rivals::taken_slot(run, request, attempt))
+                .or_else(|| quorum::course(run, request, attempt)),
             Commit::RetriedAfter(_) => {
                 uncounted().or_else(|| rivals::taken_slot(run, request, attempt?))
             }
