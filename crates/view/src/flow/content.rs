@@ -91,7 +91,9 @@ impl Request {
         self.traffic.response.is_some() || !self.outcome.is_awaited
     }
 
-    /// `counted` are the steps of the first and the last change to the request's tally.
+    /// Joins a request's outcome with its messages, or returns `None` if the spotlight is not about it.
+    ///
+    /// `counted` has the steps at which its attempt began and last changed, if it has one.
     fn new(
         run: &Run,
         spotlight: &Spotlight,

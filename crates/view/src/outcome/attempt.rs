@@ -154,8 +154,10 @@ impl AttemptOutcome {
         AttemptOutcome::among(tally, tally.voters)
     }
 
-    /// Returns the outcome of an attempt that has ended, or for which no further vote is on its way, while
-    /// its collector was connected to the `reachable` nodes.
+    /// Returns the outcome of an attempt that gets no more votes, for a note of the sequence diagram.
+    ///
+    /// `reachable` are the nodes that its collector was connected to at the time. They tell an attempt that had no
+    /// quorum in reach from one that its collector merely gave up.
     pub(crate) fn at_end(tally: &Tally, reachable: NodeSet) -> AttemptOutcome {
         if tally.outcome.is_open() {
             AttemptOutcome::of_tally(tally, NodeSet::EMPTY)

@@ -54,7 +54,8 @@ impl<'a> Judge<'a> {
         }
     }
 
-    /// Returns the view of a tally, without the refusals that no longer hold.
+    /// Returns a tally as the stage shows it. A decided one omits the no votes of nodes that the user has since
+    /// told to vote yes.
     pub(super) fn current_view(self, record: &TallyRecord) -> TallyView {
         let tally = &record.tally;
         let mut attempt = self.tallies.view(record);
@@ -237,9 +238,10 @@ impl<'a> Judge<'a> {
         }
     }
 
-    /// Returns the tally with which another node, on any side, has decided a different value in the slot that
-    /// `own` has decided. The search covers each node's recent attempts and the `nearby` ones, which may be
-    /// older.
+    /// Returns the tally that has decided another value in the same slot as `own`, if agreement is violated.
+    ///
+    /// For example, with a quorum of two among four nodes, each side of a partition commits its own write. The
+    /// search covers each node's recent attempts and the `nearby` ones, which may be older.
     pub(crate) fn conflict(
         self,
         own: &Tally,

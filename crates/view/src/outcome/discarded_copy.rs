@@ -4,8 +4,10 @@ use quorate_core::ids::NodeId;
 use quorate_protocol_api::view_model::TallyView;
 use quorate_run::{RequestState, Run, WriteFate};
 
-/// Returns whether `node` has stored a write that was discarded or lost after the step `since`, and the
-/// stage may say so on that node.
+/// Returns whether the stage may strike out `write` on `node`.
+///
+/// For example, a follower has stored x = 2 for a deposed leader, and the new leader's entry has replaced it.
+/// Writes that ended by the step `since` are left out, and so are those whose end the node cannot know of.
 pub(crate) fn is_discarded_copy(run: &Run, node: NodeId, write: &RequestState, since: u64) -> bool {
     write.fate.is_some_and(|record| {
         matches!(record.fate, WriteFate::Discarded | WriteFate::Lost)
@@ -16,7 +18,7 @@ pub(crate) fn is_discarded_copy(run: &Run, node: NodeId, write: &RequestState, s
     })
 }
 
-/// Returns whether the collector of a discarded write has given up on it, and is cut off from `node`.
+/// Returns whether `node` cannot have heard that a write was aborted, because it is cut off from the collector.
 fn has_missed_abort(run: &Run, node: NodeId, write: &RequestState) -> bool {
     let is_given_up = write
         .fate

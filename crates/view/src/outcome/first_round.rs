@@ -13,8 +13,10 @@ use crate::pace::is_slow;
 /// The longest chain of messages that is traced back to its cause.
 const MAX_HOPS: usize = 8;
 
-/// Returns whether messages that `request` has caused are in flight and can still bring it a vote. Retries do
-/// not qualify, because a timer causes them. `count` is the request's tally on the stage.
+/// Returns whether the stage still shows the first messages of `request`, so that a verdict would come too early.
+///
+/// For example, three of five nodes are down, but the vote of the second is still in flight. Retries do not
+/// qualify, because a timer causes them. `count` is the request's tally on the stage.
 pub(super) fn is_under_way(run: &Run, request: &RequestState, count: Option<&TallyView>) -> bool {
     let is_lost = count.is_some_and(|count| {
         let outcome = count.tally.outcome;

@@ -28,8 +28,8 @@ pub(crate) fn effect_step(run: &Run, request: &RequestState) -> Option<u64> {
     }
 }
 
-/// Returns the step at which a write got the fate that it has in `later`, a state from after the cursor.
-/// Returns `None` if the write already has that fate at the cursor.
+/// Returns the step to seek to in order to see a write meet its fate, or `None` if it already has at the cursor.
+/// `later` is the request as of a later position.
 pub(crate) fn later_fate_step(run: &Run, later: &RequestState) -> Option<u64> {
     let (write, now) = later.fate.zip(run.fate(later.id))?;
     (write.fate != now.fate).then_some(write.since_step)

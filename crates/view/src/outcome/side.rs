@@ -197,7 +197,9 @@ impl Assessor<'_> {
         }
     }
 
-    /// Returns whether a leader may need fewer nodes to commit than it needed to be elected.
+    /// Returns whether a side with a leader may commit although it could not elect one.
+    ///
+    /// For example, Flexible Paxos may need four of five nodes for an election, but only two for a write.
     fn may_need_fewer(&self, running: NodeSet, leader: Option<NodeId>) -> bool {
         let has_commit_quorum = self.info.intersections.iter().any(|rule| {
             rule.first.quorum != rule.second.quorum && rule.second.quorum.is_met(running)

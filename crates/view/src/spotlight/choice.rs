@@ -100,8 +100,10 @@ impl<'a> SideTallies<'a> {
         counts.max_by_key(|record| (record.tally.phase, record.step))
     }
 
-    /// Returns the leader's tally for the same vote as `best`, or the first proposer's if there is no leader.
-    /// Returns `None` unless every node counts votes, or if that node cannot catch up with `best`.
+    /// Returns the tally to show by default where every node counts: the leader's, or else the first proposer's.
+    ///
+    /// For example, all four nodes of PBFT count the commits for a write, and the stage shows the primary's count.
+    /// Returns `None` if that node cannot catch up with `best`, the most advanced tally.
     fn count_at_primary(&self, best: &TallyRecord) -> Option<&'a TallyRecord> {
         let id = best.tally.request.filter(|_| self.is_count_shared)?;
         let leader = self.run.newest_leader_among(self.nodes);
@@ -139,8 +141,10 @@ impl<'a> SideTallies<'a> {
             .filter(|other| self.nodes.contains(other.tally.collector))
     }
 
-    /// Returns the attempt that `select` chooses. An attempt that cannot succeed replaces the failed attempt of
-    /// an earlier term only once its votes are in, so that retries do not make the verdict flicker.
+    /// Chooses among attempts with `select`, but keeps retries from making the verdict flicker.
+    ///
+    /// For example, a candidate in a minority has failed in term 2, and starts again in term 3. The stage keeps
+    /// showing "no majority" for term 2 until the votes of term 3 are in.
     fn steadiest(
         &self,
         attempts: impl Iterator<Item = &'a TallyRecord> + Clone,
@@ -254,8 +258,10 @@ impl<'a> SideTallies<'a> {
         view.state() == QuorumState::Unreachable && !view.is_reachable()
     }
 
-    /// Returns the tally that decides the attempt of `record`, which may be for another request: that
-    /// of a later log entry, or the second phase of a Paxos round, whose card includes the first.
+    /// Returns the tally that the stage shows in place of `record`, because its votes are the ones that decide.
+    ///
+    /// For example, Raft commits an entry of an earlier term by the votes for a later entry, and a Paxos round is
+    /// decided by its acceptances rather than its promises.
     pub(super) fn deciding_tally(&self, record: &'a TallyRecord) -> &'a TallyRecord {
         let Subject::Promises { round, slot } = record.tally.subject else {
             return self

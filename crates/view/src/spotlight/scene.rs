@@ -155,9 +155,11 @@ impl<'a> SceneBuilder<'a> {
         }
     }
 
-    /// Returns the tally that reached its quorum in the last step, which the next attempt would otherwise hide
-    /// at once. Returns `None` for the commit of a request, which nothing follows, or if `request` has gone
-    /// wrong.
+    /// Returns the tally that reached its quorum in the last step, so that the stage can show it for a moment.
+    ///
+    /// For example, the promise that completes a quorum also starts the count of acceptances, which would hide the
+    /// promises at once. Returns `None` for the commit of a request, which nothing follows, or if `request` has
+    /// gone wrong.
     fn just_won(&self, request: Option<&RequestState>) -> Option<&'a TallyRecord> {
         let record = self.tallies.just_won(request.map(|request| request.id))?;
         let is_final =
@@ -238,6 +240,10 @@ impl<'a> SceneBuilder<'a> {
         })
     }
 
+    /// Returns whether a request still shows the consequence of the last action.
+    ///
+    /// For example, a blocked write that a restart has released does, but a write that had committed before a crash
+    /// does not.
     fn is_current(&self, request: &RequestState) -> bool {
         let Some(condition) = &self.condition else {
             // Without a condition to take its place, the last request outlasts a fault or repair,
@@ -323,7 +329,9 @@ impl<'a> SceneBuilder<'a> {
         self.tallies.is_under_way(vote) || (vote.step > condition.cause.step && is_outcome)
     }
 
-    /// Returns whether the attempt for a request was over before a vote that no client asked for.
+    /// Returns whether a side should turn from `request` to a `vote` that no client asked for.
+    ///
+    /// For example, a write has committed, and an election begins afterward. A pre-vote is too routine for that.
     fn gives_way(&self, request: &RequestState, vote: &TallyRecord) -> bool {
         let end = match self.tallies.of_request(request.id) {
             Some(count) => (!count.tally.outcome.is_open()).then_some(count.step),

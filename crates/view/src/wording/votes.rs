@@ -102,7 +102,8 @@ fn joint_kind(tally: &Tally) -> Option<JointKind> {
     }
 }
 
-/// Names the part of a request that a tally is for.
+/// Names what a tally's votes are for, which may be only a part of the request, such as "the write-back of “read
+/// x”".
 pub(super) fn counted_part(tally: &Tally, request: LocalizedMsg) -> LocalizedMsg {
     match tally.subject {
         Subject::WriteBack { .. } => msg!("status.write_back_of", request = request),

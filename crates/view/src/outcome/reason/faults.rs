@@ -16,6 +16,7 @@ use crate::cluster::messages_since;
 use crate::outcome::Absence;
 use crate::outcome::attempt_judge::has_collector_crashed;
 
+/// Explains too few votes, or the lack of a leader, by a crash or pause of the node that was counting.
 pub(super) fn interrupted_count(
     run: &Run,
     request: &RequestState,

@@ -68,7 +68,10 @@ pub(super) fn way_served(
     is_local.then_some(Reason::ReadLocally(answer.key.from.node()?))
 }
 
-/// Finds the write that kept a read in doubt, and was discarded before the read was answered.
+/// Explains a read that could be answered only once a write in doubt had been aborted.
+///
+/// For example, node 1 crashes while it counts the votes for x = 2, and a read has to wait. Node 1 restarts and
+/// aborts the write, so the read returns x = 1.
 pub(super) fn ended_doubt(run: &Run, read: &RequestState) -> Option<Reason> {
     let end = response_step(run, read)?;
     let records = run.trace().tallies.before(end).take(MAX_RECORDS_SEARCHED);
@@ -92,7 +95,10 @@ pub(super) fn ended_doubt(run: &Run, read: &RequestState) -> Option<Reason> {
     is_last_write.then_some(Reason::DoubtEnded(aborted.command))
 }
 
-/// Finds the node that has last told a read to try again. Where reads are local, they do not go to a leader.
+/// Explains a read that a node refuses to serve while there is no leader.
+///
+/// For example, a Zab follower answers reads itself, but says "unavailable" during an election. That the read
+/// cannot reach a leader would be the wrong explanation.
 pub(super) fn turned_away(run: &Run, request: &RequestState) -> Option<Reason> {
     if request.command.is_write() {
         return None;

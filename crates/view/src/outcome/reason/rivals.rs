@@ -20,6 +20,9 @@ pub(super) fn chosen_value(run: &Run, request: &RequestState) -> Option<Reason> 
     (value.request == Some(request.id)).then_some(Reason::GaveUpOnChosen(request.id.client))
 }
 
+/// Explains why a Paxos proposer asks for another value than its client's.
+///
+/// For example, it has a request for x = 2, but a promise reports that x = 1 has been accepted.
 pub(super) fn adopted_value(tallies: &Tallies, request: &RequestState) -> Option<Reason> {
     // A read has no value to give up, and returns the one that it finds.
     if !request.command.is_write() {
@@ -48,8 +51,10 @@ pub(super) fn adopted_value(tallies: &Tallies, request: &RequestState) -> Option
     })
 }
 
-/// Finds another write for which a node on the same side is collecting votes in the slot of `own`. Only a plain
-/// vote cannot be changed, whereas an acceptor may accept one proposal after another.
+/// Explains votes that are split between two writes.
+///
+/// For example, nodes 1 and 5 propose different values for one slot, and each voter takes the first that it hears
+/// of. This does not apply to Paxos, whose acceptors may accept one proposal after another.
 pub(super) fn contest(tallies: &Tallies, own: &TallyView) -> Option<Reason> {
     let own = &own.tally;
     let is_plain_vote = matches!(
@@ -80,7 +85,9 @@ pub(super) fn contest(tallies: &Tallies, own: &TallyView) -> Option<Reason> {
     })
 }
 
-/// Finds the write that has won the slot in which `request` was proposed before the attempt `last`.
+/// Explains a write that has committed in a later slot than it first asked for.
+///
+/// For example, x = 2 loses slot 1 to x = 1, and wins slot 2 with the attempt `last`.
 pub(super) fn taken_slot(run: &Run, request: &RequestState, last: &TallyView) -> Option<Reason> {
     let own_slot = last.tally.subject.slot()?;
     let mut attempts = run
@@ -102,15 +109,20 @@ pub(super) fn replaced_block(request: &RequestState) -> Option<Reason> {
     request.fate?.was_reverted.then_some(Reason::ChainReplaced)
 }
 
-/// Finds the stopped node whose lease keeps `worker` waiting. A leader's lease holds up nobody.
+/// Explains a request that waits for the lease of a stopped node.
+///
+/// For example, node 1 crashes while it holds the lock, and the `worker` with the next request cannot get it yet. A
+/// leader's lease holds up nobody.
 pub(super) fn held_lease(run: &Run, worker: NodeId) -> Option<Reason> {
     let mut holders = run.lease_countdowns().into_iter().map(|lease| lease.holder);
     let holder = holders.find(|node| *node != worker && !run.running_nodes().contains(*node))?;
     (!run.protocol().info().has_leader).then_some(Reason::LeaseHeld(holder))
 }
 
-/// Returns a reason if the expiry of a lease has sent a message to the node that worked on a write, before
-/// that write took effect.
+/// Explains a write that had to wait for a lease to run out.
+///
+/// For example, node 2 gets the lock because node 1's lease has expired. The run shows this as a message that a
+/// lease timer sent to the node with the request, before the write took effect.
 pub(super) fn expired_lease(run: &Run, request: &RequestState) -> Option<Reason> {
     let leases = run.protocol().extensions().leases?;
     let end = effect_step(run, request)?;
