@@ -6,11 +6,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use quorate_core::i18n::{Lang, format_command, render, t};
+use quorate_core::i18n::{Lang, format_command, render};
 use quorate_core::ids::{ClientId, Micros};
-use quorate_core::op::{Command, Response};
-use quorate_core::{key, msg};
+use quorate_core::msg;
 use quorate_run::ClientOp;
+use quorate_view::outcome::Answer;
 
 use crate::geometry::Rect;
 use crate::text_metrics::text_width;
@@ -75,7 +75,7 @@ impl HistoryLayout {
                     h: BAR_HEIGHT,
                 },
                 label: span.label,
-                is_open_ended: matches!(op.outcome(), ("open" | "unknown", _)),
+                is_open_ended: matches!(Answer::of_operation(op), None | Some(Answer::Unknown)),
             }
         };
         let lane = |&client: &ClientId| Lane {
@@ -141,17 +141,15 @@ fn time_positions(spans: &[Span]) -> BTreeMap<Micros, f64> {
 
 /// Returns the command and, unless it simply succeeded, its result.
 fn label(op: &ClientOp, lang: Lang) -> String {
-    let result = match (op.command, op.answered.map(|(_, response)| response)) {
-        (Command::Read { .. }, Some(Response::Done { value: Some(value) })) => value.to_string(),
-        (Command::Read { .. }, Some(Response::Done { value: None })) => {
-            t(lang, key!("history.no_value")).to_owned()
+    let result = match Answer::of_operation(op) {
+        None | Some(Answer::Acknowledged | Answer::Swapped) => {
+            return format_command(op.command, lang);
         }
-        (_, Some(Response::Swapped { succeeded: false })) => {
-            t(lang, key!("history.not_swapped")).to_owned()
-        }
-        (_, Some(Response::Failed)) => t(lang, key!("history.failed")).to_owned(),
-        (_, Some(Response::Indeterminate)) => "?".to_owned(),
-        _ => return format_command(op.command, lang),
+        Some(Answer::Read {
+            value: Some(value), ..
+        }) => value.to_string(),
+        Some(Answer::Unknown) => "?".to_owned(),
+        Some(answer) => render(&answer.name(), lang),
     };
     render(
         &msg!("history.bar.result", command = op.command, result = result),
@@ -161,7 +159,7 @@ fn label(op: &ClientOp, lang: Lang) -> String {
 
 #[cfg(test)]
 mod tests {
-    use quorate_core::op::Key;
+    use quorate_core::op::{Command, Key, Response};
 
     use super::*;
 
