@@ -194,7 +194,7 @@ impl NodePainter<'_> {
     }
 
     /// Adds the protocol's own caption, without what the other lines already say. It shares the line of a
-    /// single note if it can, as in "old, v1".
+    /// single note if it can. It comes first there, as in "v2, was x = 1", since it belongs to the value above.
     fn add_caption(&self, text: &mut NodeText, node: &NodeDetail, value: Option<&str>) {
         // The caption of a register's replica is its value with the version.
         let is_shown = !self.cluster.has_read_quorums || self.cluster.shows(Layer::Versions);
@@ -226,7 +226,7 @@ impl NodePainter<'_> {
                 let pairs = only
                     .wordings
                     .iter()
-                    .filter_map(|note| Some(self.join([note.clone(), wordings.last()?.clone()])));
+                    .filter_map(|note| Some(self.join([wordings.last()?.clone(), note.clone()])));
                 only.wordings = pairs.chain(only.wordings.clone()).collect();
             }
             _ => text.notes.push(wordings.into()),
