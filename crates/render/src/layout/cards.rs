@@ -176,13 +176,16 @@ impl StageLayout {
                     .iter()
                     .any(|other| other.overlaps(bounds.inflate(2.0)))
                 && is_outside_ring(*bounds, &ring, r + BAND_CLEARANCE)
-                && self.is_tether_clear(collector, bounds.clamp(point(center.x, bounds.center().y)))
+                && self.is_tether_clear(
+                    collector,
+                    tether_end(center, *bounds, widest_seats(*bounds)),
+                )
         };
         let (columns, rows) = SEARCH_STEPS;
         let mut steps: Vec<(u8, i8)> = (0..columns)
             .flat_map(|column| (-rows..=rows).map(move |row| (column, row)))
             .collect();
-        // Below the collector, the line to the seats does not have to pass the words.
+        // Below the collector, the line leads right to the seats.
         steps.sort_by_key(|(column, row)| {
             2 * column + row.unsigned_abs() * if *row < 0 { 6 } else { 3 }
         });
@@ -202,7 +205,7 @@ impl StageLayout {
         let Disc { center, r } = self.node(collector)?;
         let rows = &place.routing.seats;
         let seats = place.areas().seats_bounds(rows.len(), rows.last()?.len());
-        let end = seats.clamp(point(center.x, seats.center().y));
+        let end = tether_end(center, place.bounds, seats);
         let rim = center + (end - center).normalize() * r;
         // It would have to pass through the cells.
         if self.log_grid.is_some() && !self.has_counts_left_of_logs() {
@@ -219,6 +222,23 @@ impl StageLayout {
         let mut others = self.nodes.iter().filter(|disc| disc.center != start);
         others.all(|disc| distance_to_segment(disc.center, start, end) > disc.r + GAP)
     }
+}
+
+/// Returns where the line from a collector ends: at the `seats` of its count, or below the count if it would have
+/// to cross the words on its way up.
+fn tether_end(collector: Point, count: Rect, seats: Rect) -> Point {
+    let end = seats.clamp(point(collector.x, seats.center().y));
+    if collector.y > count.bottom() {
+        point(end.x, count.bottom())
+    } else {
+        end
+    }
+}
+
+/// Returns the box that the seats of a count can fill, whatever their number.
+fn widest_seats(count: Rect) -> Rect {
+    let seats = CountAreas::with_heading(count).seats_bounds(1, 1);
+    Rect::from_center(seats.center(), count.w, seats.h)
 }
 
 fn has_condition_card(cluster: &ClusterView, side: usize) -> bool {

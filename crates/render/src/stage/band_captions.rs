@@ -61,19 +61,19 @@ pub(super) fn draw(
     group
 }
 
-/// Returns the middle of the band's longest side among those that face away from the nodes and the other bands.
+/// Returns the middle of a long side of the band that faces away from the nodes and from the other band.
 fn outer_side_middle(band: &Band, bands: &[Band], layout: &StageLayout) -> Point {
     let is_outer = |(a, b): &(Point, Point)| {
         let side = |node: usize| (*b - *a).cross(layout.nodes[node].center - *a) > 0.0;
         (1..layout.nodes.len()).all(|node| side(node) == side(0))
     };
-    let is_own = |(a, b): &(Point, Point)| {
-        let middle = Rect::from_center(a.lerp(*b, 0.5), 0.0, 0.0);
-        let mut others = bands.iter().filter(|other| other.members != band.members);
-        others.all(|other| is_clear_of(other, middle))
+    let others = bands.iter().filter(|other| other.members != band.members);
+    let rank = |side @ (a, b): &(Point, Point)| {
+        let corners = others.clone().flat_map(|other| &other.corners);
+        let distances = corners.map(|corner| corner.distance(a.lerp(*b, 0.5)));
+        let clearance = distances.reduce(f64::min).unwrap_or_default();
+        (is_outer(side), (a.distance(*b) + clearance / 2.0) as u32)
     };
-    let rank =
-        |side: &(Point, Point)| (is_outer(side), is_own(side), side.0.distance(side.1) as u32);
     let best = belt::sides(&band.corners).max_by_key(rank);
     best.map_or_else(Point::default, |(a, b)| a.lerp(b, 0.5))
 }

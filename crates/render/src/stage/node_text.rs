@@ -105,6 +105,9 @@ impl NodePainter<'_> {
         if text.has_tag_place && !has_log_beside {
             text.notes.extend(numbers.chain(remark));
         } else {
+            // The remark of a node that has learned the value, such as "replied late", leaves no line for that.
+            let has_line = remark.is_none() || labels.learned.is_none();
+            let numbers = numbers.filter(|_| has_line);
             text.notes.extend(remark.into_iter().chain(numbers));
         }
         text.is_dense = labels.acceptor.is_some() && !has_log_beside;
