@@ -7,7 +7,7 @@ use quorate_core::msg;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_view::count::{Passage, Vote};
 use quorate_view::flow::{Chart, Voter};
-use quorate_view::{ClusterView, NodeDetail, UnappliedWrite};
+use quorate_view::{ClusterView, Layer, NodeDetail, UnappliedWrite};
 
 use super::mermaid::escape;
 use crate::picture::{ColorToken, Theme};
@@ -50,7 +50,9 @@ pub fn flowchart(cluster: &ClusterView, lang: Lang) -> Option<String> {
         graph.add_side(side, &cluster.chart(side)?);
     }
     let mut attempts = cluster.spotlight.attempts.iter();
-    if let Some(conflict) = attempts.find_map(|it| it.describe_conflict()) {
+    if !cluster.hidden_layers.holds_back(Layer::Counts)
+        && let Some(conflict) = attempts.find_map(|it| it.describe_conflict())
+    {
         let fill = Fill::Solid(ColorToken::Danger);
         graph.add_box("warning", ["[", "]"], [&conflict], fill);
     }
