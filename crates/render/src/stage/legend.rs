@@ -34,7 +34,7 @@ const NODE: Disc = Disc {
 pub(crate) fn sections(run: &Run, cluster: &ClusterView, layout: LayoutName) -> Vec<LegendSection> {
     let is_chart = layout == LayoutName::Chart && cluster.flow.is_some();
     let is_logs = layout == LayoutName::Logs && cluster.has_logs();
-    let mut nodes = nodes(cluster, is_chart);
+    let mut nodes = nodes(cluster, is_chart, is_logs);
     nodes.extend(notes(run, cluster, is_chart));
     let mut counts = when(cluster.flow.is_some(), seats);
     counts.extend(is_chart.then(|| collector(cluster, run.protocol_info().counting)));
@@ -80,10 +80,11 @@ fn sample(fill: NodeFill, is_chart: bool) -> NodeMark {
     mark
 }
 
-fn nodes(cluster: &ClusterView, is_chart: bool) -> Vec<LegendEntry> {
+/// Beside the logs, the cells have the colors instead of the nodes.
+fn nodes(cluster: &ClusterView, is_chart: bool, is_logs: bool) -> Vec<LegendEntry> {
     let filled = |meaning, fill| entry(meaning, sample(fill, is_chart).shapes());
     let mut entries = vec![filled(key!("legend.node"), NodeFill::Neutral)];
-    if cluster.flow.is_some() {
+    if cluster.flow.is_some() && !is_logs {
         entries.extend([
             filled(key!("legend.node.voted"), NodeFill::Undecided),
             filled(
@@ -98,7 +99,7 @@ fn nodes(cluster: &ClusterView, is_chart: bool) -> Vec<LegendEntry> {
             filled(key!("legend.node.rival"), NodeFill::Counted(Hue::Rival)),
         ]);
     }
-    if cluster.has_read_quorums {
+    if cluster.has_read_quorums && !is_logs {
         entries.push(filled(
             key!("legend.node.outdated"),
             NodeFill::Outdated(Hue::Inquiry),
