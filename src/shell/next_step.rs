@@ -26,8 +26,6 @@ pub(crate) fn next_step(session: &Session, lesson: Option<&Link>) -> Option<Html
     Some(match active.pointer() {
         PointerMode::Select => match active.recipient() {
             Some(node) => recipient_prompt(node, lang),
-            // There is no room for both.
-            None if session.toasts().latest().is_some() => return None,
             None => html! { <div class="prompt">{ suggestion? }</div> },
         },
         PointerMode::Partition => partition_prompt(active, lang),

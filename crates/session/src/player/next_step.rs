@@ -18,11 +18,13 @@ impl Player {
         self.upcoming_suggestion().filter(is_due)
     }
 
-    /// Returns the suggestion, unless a prompt has its place.
+    /// Returns the suggestion, unless a prompt or a toast has its place.
     pub fn shown_suggestion(&self) -> Option<Suggestion> {
         let active = &self.active_run;
         let has_prompt = active.is_waiting_for_click() || active.recipient().is_some();
-        self.suggestion().filter(|_| !has_prompt)
+        // An armed tool keeps its pill beside a toast.
+        let has_toast = self.toasts().latest().is_some() && active.pointer().armed().is_none();
+        self.suggestion().filter(|_| !has_prompt && !has_toast)
     }
 
     pub fn filled_button(&self) -> FilledButton {
