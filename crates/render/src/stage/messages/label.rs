@@ -14,7 +14,7 @@ use quorate_core::op::Command;
 use quorate_view::InFlightMessage;
 
 use super::flight::Flight;
-use super::token::{INCIDENTAL_RADIUS, Token};
+use super::token::{INCIDENTAL_RADIUS, PILL_FONT_SIZE, Token};
 use super::{DrawContext, Drawn};
 use crate::geometry::outline::Outline;
 use crate::geometry::{Point, Rect, point};
@@ -22,8 +22,9 @@ use crate::picture::{Anchor, ColorToken, Paint, Picture, TextStyle};
 use crate::stage::marks::styled_text;
 use crate::text_metrics::{shortenings, text_width};
 
-const FONT_SIZE: f64 = 14.0;
-const LINE_HEIGHT: f64 = 18.0;
+/// That of a pill. A canvas takes longer to change its font than to draw a text.
+const FONT_SIZE: f64 = PILL_FONT_SIZE;
+const LINE_HEIGHT: f64 = 19.0;
 /// The margins of a label around its text, for both ends together.
 const PADDING: f64 = 8.0;
 /// The space between a message and its label.

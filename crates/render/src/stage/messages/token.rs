@@ -24,7 +24,7 @@ use crate::stage::logs::{indices, takes_question_mark};
 use crate::stage::marks::{Fill, styled_text};
 use crate::text_metrics::{first_fitting, text_width};
 
-const PILL_FONT_SIZE: f64 = 15.0;
+pub(super) const PILL_FONT_SIZE: f64 = 15.0;
 const PILL_PADDING: f64 = 8.0;
 const PILL_HEIGHT: f64 = 25.0;
 const MAX_PILL_WIDTH: f64 = 172.0;
@@ -35,7 +35,6 @@ const MAX_NODES_WITH_LONG_PILLS: usize = 5;
 /// The size of a pill whose words do not fit, or are hidden.
 const BLANK_PILL_SIZE: Point = point(22.0, 13.0);
 const CHIP_RADIUS: f64 = 14.0;
-const CHIP_FONT_SIZE: f64 = 16.0;
 /// The relative size at which a pill appears. Playback can rest at any moment, and a smaller pill
 /// could not be read.
 const MIN_PILL_SCALE: f64 = 0.7;
@@ -187,7 +186,7 @@ impl Token {
                     let half = point(0.68, -0.68) * CHIP_RADIUS;
                     picture.line(center - half, center + half, ColorToken::Danger, 2.0);
                 }
-                (voter.display_number().to_string(), CHIP_FONT_SIZE)
+                (voter.display_number().to_string(), PILL_FONT_SIZE)
             }
             Token::BlankPill(_) => {
                 return picture.draw(Outline::Rect(bounds, bounds.h / 2.0), paint);
