@@ -48,7 +48,7 @@ const systemScene = (id) =>
 const VIEW_SCENES = {
   home: async (page, capture) => {
     await page.goto("./");
-    await page.getByText("and write again").waitFor();
+    await page.getByTestId("suggestion").waitFor();
     await capture();
   },
   vote: runScene(),

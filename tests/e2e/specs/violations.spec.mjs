@@ -62,7 +62,7 @@ test.describe("the quorum register", () => {
 
     test("needs write-back during a concurrent write, even with R + W > N", SOAK, async ({ page }) => {
       await playToViolation(page, "register-new-then-old");
-      await expectText(page.getByTestId("status-body"), "C 读到 x = 4，而在此之前，B 已经读到 x = 7");
+      await expectText(page.getByTestId("status-body"), "C 后来才读，却从节点 2 和 3 读到了较旧的 4");
       await expectQuorumsIntersect(page, true);
       await page.getByTestId("param-write_back").check();
       await expectLinearizableUntil(page, 4_000_000);
