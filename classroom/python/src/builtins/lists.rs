@@ -3,8 +3,8 @@
 use super::index::resolve_index;
 use super::sorting::sort;
 use super::{Builtin, CallArgs, builtin};
-use crate::error::vm_error;
-use crate::value::{Obj, Val};
+use crate::error::{unsupported, vm_error};
+use crate::value::{Obj, Val, as_list};
 use crate::vm::{RuntimeResult, Vm};
 
 /// The methods that lists and deques have in common.
@@ -138,6 +138,10 @@ fn count(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 fn sort_list(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let items = vm.items(args.first())?;
     let sorted = sort(vm, items, args)?;
+    // The receiver may be a generator, which the key function can turn into an iterator.
+    if as_list(&vm.heap, args.first()).is_none() {
+        return Err(unsupported("(… for … in …).sort(…)"));
+    }
     *items_mut(vm, args.first()) = sorted;
     Ok(Val::None)
 }

@@ -1,6 +1,7 @@
 //! Tests that work and memory are charged by the size of the data.
 
 use quorate_core::key;
+use quorate_python::error::ErrorCategory;
 
 use super::Cluster;
 use super::errors::first_error;
@@ -87,5 +88,17 @@ fn error_messages_and_timers_count_as_memory() {
     ] {
         let key = first_error(&program(body)).map(|(_, message, _)| message.key);
         assert_eq!(key, Some(key!("python.memory_limit")), "{body}");
+    }
+}
+
+#[test]
+fn sorting_a_generator_that_a_callback_reads_is_refused() {
+    for sort in [
+        "g.sort(key=lambda x: iter(g) and x)",
+        "g.sort(key=lambda x: [y for y in g])",
+    ] {
+        let error = first_error(&program(&format!("g = (x for x in [2, 1])\n{sort}")));
+        let category = error.map(|(_, _, category)| category);
+        assert_eq!(category, Some(ErrorCategory::Unsupported), "{sort}");
     }
 }
