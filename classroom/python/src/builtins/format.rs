@@ -1,7 +1,7 @@
 //! String formatting: specifiers as in `f"{share:.1f}"`, the `%` operator and `str.format`.
 
 use super::CallArgs;
-use super::number::truncate;
+use super::number::{format_decimal, truncate};
 use crate::error::vm_error;
 use crate::value::{Val, as_float, as_int, as_tuple, str_value};
 use crate::vm::{RuntimeResult, Text, Vm};
@@ -23,7 +23,7 @@ pub(crate) fn format_value(vm: &mut Vm<'_>, val: &Val, spec: &Val) -> RuntimeRes
     let format = parse_spec(val, spec)
         .ok_or_else(|| vm_error!(Unsupported, "python.format", format = &**spec))?;
     let mut text = match (format.precision.zip(as_float(val)), as_int(val)) {
-        (Some((precision, number)), _) => format!("{number:.precision$}").into(),
+        (Some((precision, number)), _) => format_decimal(vm, number, precision).into(),
         (None, Some(number)) => number.to_string().into(),
         (None, None) => vm.text_of(val, false)?,
     };

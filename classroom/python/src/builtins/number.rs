@@ -1,5 +1,7 @@
 //! Numeric built-in functions, and those of the `math` module.
 
+use std::str::FromStr;
+
 use super::strings::has_foreign_digit;
 use super::{CallArgs, operators, random};
 use crate::ast::BinaryOp;
@@ -58,7 +60,7 @@ pub(crate) fn int(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
         None => Ok(Val::Int(0)),
         Some(number @ (Val::Float(_) | Val::RandomRange(..))) => round_with(vm, number, f64::trunc),
         Some(Val::Node(node)) => Ok(Val::Int(i64::from(*node) + 1)),
-        Some(Val::Str(text)) => match text.trim().parse() {
+        Some(Val::Str(text)) => match parse(vm, text) {
             Ok(number) => Ok(Val::Int(number)),
             Err(_) if only_cpython_parses(text) => Err(unsupported(&format!("int('{text}')"))),
             Err(_) => Err(vm_error!(
@@ -69,6 +71,11 @@ pub(crate) fn int(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
         },
         Some(value) => vm.expect_int(value).map(Val::Int),
     }
+}
+
+fn parse<T: FromStr>(vm: &Vm<'_>, text: &str) -> Result<T, T::Err> {
+    vm.charge_loop(text.len());
+    text.trim().parse()
 }
 
 /// Matches the numbers that only CPython may parse: integers beyond 64 bits, and numbers with
@@ -83,7 +90,7 @@ fn only_cpython_parses(text: &str) -> bool {
 pub(crate) fn float(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     match args.positional.first() {
         None => float_value(0.0),
-        Some(Val::Str(text)) => match text.trim().parse() {
+        Some(Val::Str(text)) => match parse(vm, text) {
             Ok(number) => float_value(number),
             Err(_) if only_cpython_parses(text) => Err(unsupported(&format!("float('{text}')"))),
             Err(_) => Err(vm_error!(
@@ -125,8 +132,15 @@ pub(crate) fn round(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
         return float_value(round_to_digits(2 * whole + half, digits) as f64);
     }
     let digits = digits.clamp(0, MAX_DECIMAL_PLACES) as usize;
-    let text = format!("{value:.digits$}");
+    let text = format_decimal(vm, value, digits);
     float_value(text.parse().expect("a formatted float can be parsed"))
+}
+
+/// Formats a float with `places` decimal places, which takes time quadratic in the number of digits.
+pub(super) fn format_decimal(vm: &Vm<'_>, number: f64, places: usize) -> String {
+    let text = format!("{number:.places$}");
+    vm.charge_loop(text.len().pow(2) / 5);
+    text
 }
 
 /// Rounds a number of `halves` to an integer that ends in `-digits` zeros, with ties to even.

@@ -4,8 +4,11 @@ use super::format::format_method;
 use super::number::reject_opaque;
 use super::{Builtin, CallArgs, UNLIMITED, builtin};
 use crate::error::{unsupported, vm_error};
-use crate::value::{MAX_COLLECTION_LEN, Val, str_value};
+use crate::value::{Val, str_value};
 use crate::vm::{RuntimeResult, Vm};
+
+/// Work units per occurrence of a substring.
+const MATCH_COST: usize = 8;
 
 pub(crate) const METHODS: &[Builtin] = &[
     builtin("upper", 0, 0, &[], upper),
@@ -36,6 +39,19 @@ pub(crate) fn expect_str<'a>(vm: &Vm<'_>, val: &'a Val) -> RuntimeResult<&'a str
     }
 }
 
+/// Like [`expect_str`], for a function that examines the characters one at a time.
+fn read_chars<'a>(vm: &Vm<'_>, val: &'a Val) -> RuntimeResult<&'a str> {
+    let text = expect_str(vm, val)?;
+    vm.charge_loop(text.len());
+    Ok(text)
+}
+
+fn count_matches(vm: &Vm<'_>, string: &str, part: &str) -> usize {
+    let count = string.matches(part).count();
+    vm.charge_loop(count * MATCH_COST);
+    count
+}
+
 fn upper(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     vm.new_str(&expect_str(vm, args.first())?.to_uppercase())
 }
@@ -59,11 +75,11 @@ fn title(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 }
 
 fn strip(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    vm.new_str(expect_str(vm, args.first())?.trim())
+    vm.new_str(read_chars(vm, args.first())?.trim())
 }
 
 fn split(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    let string = expect_str(vm, args.first())?;
+    let string = read_chars(vm, args.first())?;
     let parts: Vec<Val> = match args.positional.get(1) {
         None | Some(Val::None) => string.split_whitespace().map(str_value).collect(),
         Some(separator) => match expect_str(vm, separator)? {
@@ -90,7 +106,7 @@ fn replace(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let old = expect_str(vm, args.second())?;
     let new = expect_str(vm, &args.positional[2])?;
     // Check a lower bound on the result's length first, so that a huge string is never built.
-    let length = string.len() + string.matches(old).take(MAX_COLLECTION_LEN).count() * new.len();
+    let length = string.len() + count_matches(vm, string, old) * new.len();
     vm.check_size(length.saturating_sub(old.len()))?;
     vm.new_str(&string.replace(old, new))
 }
@@ -119,7 +135,7 @@ pub(super) fn has_foreign_digit(text: &str) -> bool {
 }
 
 fn isdigit(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    let string = expect_str(vm, args.first())?;
+    let string = read_chars(vm, args.first())?;
     if has_foreign_digit(string) {
         return Err(unsupported(&format!("'{string}'.isdigit()")));
     }
@@ -137,6 +153,6 @@ fn find(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 
 fn count(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let string = expect_str(vm, args.first())?;
-    let count = string.matches(expect_str(vm, args.second())?).count();
+    let count = count_matches(vm, string, expect_str(vm, args.second())?);
     Ok(Val::Int(count as i64))
 }

@@ -71,7 +71,17 @@ impl Vm<'_> {
     /// Charges for scanning or shifting `len` bytes or values. If that exceeds the budget, the
     /// coroutine fails at its next instruction.
     pub(crate) fn charge_scan(&self, len: usize) {
-        let cost = u32::try_from(len / SCAN_LEN_PER_UNIT).unwrap_or(u32::MAX);
+        self.add_work(len / SCAN_LEN_PER_UNIT);
+    }
+
+    /// Like [`Self::charge_scan`], for a slower loop that takes `cost` work units. The fixed cost of
+    /// the instruction covers a short one.
+    pub(crate) fn charge_loop(&self, cost: usize) {
+        self.add_work(cost.saturating_sub(INSTRUCTION_COST as usize));
+    }
+
+    pub(super) fn add_work(&self, cost: usize) {
+        let cost = u32::try_from(cost).unwrap_or(u32::MAX);
         self.work_done
             .set(self.work_done.get().saturating_add(cost));
     }

@@ -25,6 +25,11 @@ fn cost(body: &str) -> u32 {
     cluster.memories[0].last_input_cost
 }
 
+/// Returns the work units that `statement` costs after `setup`.
+fn added_cost(setup: &str, statement: &str) -> u32 {
+    cost(&format!("{setup}\n{statement}")) - cost(setup)
+}
+
 #[test]
 fn operation_costs_more_on_larger_data() {
     let strings = "a = 'x' * N\nb = 'x' * N";
@@ -58,7 +63,7 @@ fn operation_costs_more_on_larger_data() {
     ] {
         let [small, large] = ["2", "400"].map(|size| {
             let setup = setup.replace('N', size);
-            cost(&format!("{setup}\n{statement}")) - cost(&setup)
+            added_cost(&setup, statement)
         });
         assert!(large >= small + 20, "{statement}: {small} and {large}");
     }
@@ -100,5 +105,36 @@ fn sorting_a_generator_that_a_callback_reads_is_refused() {
         let error = first_error(&program(&format!("g = (x for x in [2, 1])\n{sort}")));
         let category = error.map(|(_, _, category)| category);
         assert_eq!(category, Some(ErrorCategory::Unsupported), "{sort}");
+    }
+}
+
+#[test]
+fn matches_characters_and_digits_are_charged() {
+    for (setup, statement) in [
+        ("a = 'x' * 2000", "a.replace('x', '')"),
+        ("a = 'x' * 2000", "a.count('x')"),
+        ("a = ' ' * 9900", "a.strip()"),
+        ("a = ' ' * 9900", "a.split()"),
+        ("a = '0' * 9900", "a.isdigit()"),
+        ("a = '0' * 9900", "int(a)"),
+        ("a = '0' * 9900", "float(a)"),
+        ("a = 1.7e308", "round(a, 324)"),
+        ("a = 1.7e308", "round(a, 0)"),
+        ("a = 1e-300", "round(a, 324)"),
+        ("a = 1.7e308", "f'{a:.1f}'"),
+    ] {
+        let cost = added_cost(setup, statement);
+        assert!(cost >= 9_900, "{setup}; {statement}: {cost}");
+    }
+}
+
+#[test]
+fn short_loops_cost_no_more_than_their_instruction() {
+    for (short, shortest) in [
+        ("'a-b-c-d'.count('-')", "''.count('-')"),
+        ("int('123456789')", "int('1')"),
+        ("round(12345.678, 6)", "round(1, 0)"),
+    ] {
+        assert_eq!(cost(short), cost(shortest), "{short}");
     }
 }
