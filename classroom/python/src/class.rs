@@ -182,11 +182,12 @@ impl Program {
         Some(*index)
     }
 
-    pub(crate) fn is_subclass(&self, class: ClassId, ancestor: ClassId) -> bool {
+    /// Returns `class`, followed by its base classes from the nearest on.
+    pub(crate) fn ancestors(&self, class: ClassId) -> impl Iterator<Item = ClassId> {
         let base = |class: &ClassId| match *class {
             ClassId::Exception(exception) => exception.base().map(ClassId::Exception),
             ClassId::Defined(index) => self.classes[index.index()].base,
         };
-        std::iter::successors(Some(class), base).any(|class| class == ancestor)
+        std::iter::successors(Some(class), base)
     }
 }

@@ -3,8 +3,13 @@
 use super::strings::expect_str;
 use super::{CallArgs, builtin_value, has_method};
 use crate::error::{unsupported, vm_error};
-use crate::value::{DictKind, ListKind, Obj, Val, as_object, as_tuple};
+use crate::value::{
+    DictKind, ListKind, MAX_COLLECTION_LEN, Obj, Val, as_object, as_tuple, nested_size,
+};
 use crate::vm::{RuntimeResult, Vm};
+
+/// Work units per class that `isinstance` tries.
+const TYPE_TEST_COST: usize = 10;
 
 /// Returns the name of the built-in function that serves as the value's type.
 pub(crate) fn builtin_type_name(vm: &Vm<'_>, val: &Val) -> Option<&'static str> {
@@ -41,6 +46,7 @@ pub(crate) fn type_of(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 }
 
 pub(crate) fn isinstance(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    vm.charge_loop(nested_size(args.second(), MAX_COLLECTION_LEN) * TYPE_TEST_COST);
     is_instance(vm, args.first(), args.second()).map(Val::Bool)
 }
 
@@ -56,7 +62,7 @@ fn is_instance(vm: &Vm<'_>, val: &Val, class: &Val) -> RuntimeResult<bool> {
         }
         Val::Class(class) => {
             let actual = vm.class_of(val).filter(|_| !matches!(val, Val::Class(_)));
-            actual.is_some_and(|actual| vm.program.is_subclass(actual, *class))
+            actual.is_some_and(|actual| vm.is_subclass(actual, *class))
         }
         // The name of the node class evaluates to a node.
         Val::Node(_) => matches!(val, Val::Node(_)),
@@ -86,6 +92,7 @@ fn is_instance(vm: &Vm<'_>, val: &Val, class: &Val) -> RuntimeResult<bool> {
 fn find_named_attribute(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Option<Val>> {
     let object = args.first();
     let name = expect_str(vm, args.second())?;
+    vm.charge_scan(vm.program.symbols.len());
     // The program can only have defined an attribute whose name occurs in it.
     if let Some(symbol) = vm.program.symbol(name)
         && let Some(attribute) = vm.find_attribute(object, symbol)?

@@ -51,6 +51,7 @@ impl Vm<'_> {
 
     /// Returns the value of a data attribute, falling back to the object's class.
     pub(super) fn stored_attribute(&self, object: &Val, name: Symbol) -> Option<Val> {
+        self.charge_member_search(object);
         let name_str = self.program.resolve(name);
         let own = match (object, name_str) {
             (Val::Node(node), _) if name == ID => Some(Val::Int(i64::from(*node) + 1)),
@@ -87,8 +88,25 @@ impl Vm<'_> {
         }
     }
 
+    /// Returns whether `class` is `ancestor` or derives from it, and charges for each class passed.
+    pub(crate) fn is_subclass(&self, class: ClassId, ancestor: ClassId) -> bool {
+        let mut ancestors = self.program.ancestors(class).inspect(|_| self.add_work(1));
+        ancestors.any(|class| class == ancestor)
+    }
+
+    /// Charges for finding a name among the attributes of `object` and the members of its class.
+    pub(super) fn charge_member_search(&self, object: &Val) {
+        let class = self
+            .class_of(object)
+            .and_then(|class| self.program.class(class));
+        let member_count = class.map_or(0, |class| class.methods.len() + class.attributes.len());
+        let name_count = as_instance(&self.heap, object).map_or(0, |instance| instance.names.len());
+        self.charge_loop(member_count + name_count);
+    }
+
     /// Returns the function index of a method of this node, a helper class or one of its instances.
     pub(super) fn local_method(&self, object: &Val, name: Symbol) -> Option<FunctionIndex> {
+        self.charge_member_search(object);
         match object {
             Val::Node(node) if *node == self.me => self.program.method(name),
             _ => self

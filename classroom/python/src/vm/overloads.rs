@@ -20,7 +20,7 @@ impl Vm<'_> {
         match (self.instance_class(a), self.instance_class(b)) {
             (None, None) => return Ok(None),
             // A subclass can override how it compares with its base.
-            (Some(a), Some(b)) if a != b && self.program.is_subclass(b, a) => attempts.reverse(),
+            (Some(a), Some(b)) if a != b && self.is_subclass(b, a) => attempts.reverse(),
             _ => {}
         }
         let mut was_declined = false;
@@ -50,6 +50,7 @@ impl Vm<'_> {
         receiver: &Val,
         other: &Val,
     ) -> RuntimeResult<Option<Val>> {
+        self.charge_member_search(receiver);
         let class = self.instance_class(receiver);
         let Some((defined, code)) =
             class.and_then(|class| self.comparison_method(class, comparison))

@@ -20,8 +20,12 @@ class Node:
 
 /// Returns the work units that `body` costs.
 fn cost(body: &str) -> u32 {
-    let cluster = Cluster::start(&program(body), 1);
-    assert_eq!(cluster.disks[0].error, None, "{body}");
+    program_cost(&program(body))
+}
+
+fn program_cost(source: &str) -> u32 {
+    let cluster = Cluster::start(source, 1);
+    assert_eq!(cluster.disks[0].error, None, "{source}");
     cluster.memories[0].last_input_cost
 }
 
@@ -136,5 +140,32 @@ fn short_loops_cost_no_more_than_their_instruction() {
         ("round(12345.678, 6)", "round(1, 0)"),
     ] {
         assert_eq!(cost(short), cost(shortest), "{short}");
+    }
+}
+
+#[test]
+fn base_classes_and_members_are_charged() {
+    let bases = (1..=150).map(|n| format!("class C{n}(C{}): pass\n", n - 1));
+    let members = (0..200).map(|n| format!(" m{n} = 0\n"));
+    let classes = format!(
+        "class C0: pass\n{}class Wide:\n{}",
+        bases.collect::<String>(),
+        members.collect::<String>()
+    );
+    for (large, statement) in [
+        ("C150", "isinstance(a, Box)"),
+        ("C150", "c = Box() == a"),
+        ("Wide", "c = a == a"),
+        ("Wide", "a.x = 1"),
+        ("Wide", "hasattr(a, 'm0')"),
+    ] {
+        let [small, large] = ["C0", large].map(|class| {
+            let cost = |statement| {
+                let node = program(&format!("a = {class}()\n{statement}"));
+                program_cost(&format!("{classes}{node}"))
+            };
+            cost(statement) - cost("")
+        });
+        assert!(large >= small + 150, "{statement}: {small} and {large}");
     }
 }
