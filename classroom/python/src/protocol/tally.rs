@@ -1,6 +1,8 @@
 //! The tallies of a user-written protocol: the replies to each of its calls. A program does not
 //! declare which replies it counts or how many it needs, so these tallies have no threshold.
 
+use std::collections::BTreeSet;
+
 use quorate_core::ids::NodeSet;
 use quorate_protocol_api::tally::{Requirement, Subject, Tally, TallyOutcome};
 
@@ -21,15 +23,18 @@ impl StepContext<'_> {
     /// Reports the replies to `calls`, except those that were already complete among `earlier`, the
     /// calls before this step.
     pub(super) fn report_calls(&mut self, earlier: &[Replies], calls: &[Replies]) {
-        let was_complete = |id| {
-            earlier
-                .iter()
-                .any(|call| call.call_id == id && call.pending == 0)
-        };
-        for call in calls.iter().filter(|call| !was_complete(call.call_id)) {
-            let mut awaited = awaited_calls(&self.state.volatile.memory);
+        if calls.is_empty() {
+            return;
+        }
+        let complete = earlier.iter().filter(|call| call.pending == 0);
+        let complete: BTreeSet<u32> = complete.map(|call| call.call_id).collect();
+        let awaited: BTreeSet<u32> = awaited_calls(&self.state.volatile.memory).collect();
+        for call in calls
+            .iter()
+            .filter(|call| !complete.contains(&call.call_id))
+        {
             let has_timed_out = call.pending == 0 && call.replied != call.called;
-            let outcome = if awaited.any(|id| id == call.call_id) {
+            let outcome = if awaited.contains(&call.call_id) {
                 TallyOutcome::Open
             } else if has_timed_out || call.replied == 0 {
                 TallyOutcome::Abandoned

@@ -50,11 +50,17 @@ impl Vm<'_> {
 
     /// Drops all coroutines and cancels their sleep timers.
     pub(super) fn drop_coroutines(&mut self) {
-        for coroutine in std::mem::take(&mut self.volatile.coroutines) {
-            if let WaitState::Sleep(id) = coroutine.wait {
-                self.cancel_timer(Timer::Sleep(id));
-            }
-        }
+        self.cancel_timers(self.sleep_ids().map(Timer::Sleep).collect());
+        self.volatile.coroutines.clear();
+    }
+
+    /// Returns the timer id of each sleeping coroutine.
+    pub(super) fn sleep_ids(&self) -> impl Iterator<Item = u16> {
+        let coroutines = self.volatile.coroutines.iter();
+        coroutines.filter_map(|coroutine| match coroutine.wait {
+            WaitState::Sleep(id) => Some(id),
+            _ => None,
+        })
     }
 
     pub(super) fn wake(&mut self, wait: WaitState) {

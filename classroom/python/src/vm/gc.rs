@@ -31,7 +31,7 @@ impl Vm<'_> {
         copier.scan_from(self.durable_len);
         self.heap = copier.new;
         let size = copier.size + self.heap.len();
-        self.cancel_timers(&call_ids);
+        self.cancel_timeouts(&call_ids);
         let timers = self.volatile.timers.iter();
         let timer_size: usize = timers.map(|timer| timer.fires_after.len()).sum();
         (size + timer_size).min(MAX_VALUES)
@@ -47,7 +47,7 @@ impl Vm<'_> {
     }
 
     /// Cancels the timeouts of those calls in `call_ids` that have completed or been collected.
-    fn cancel_timers(&mut self, call_ids: &[u32]) {
+    fn cancel_timeouts(&mut self, call_ids: &[u32]) {
         for obj in &mut self.heap {
             if let Obj::Replies(replies) = obj {
                 replies.has_timeout &= replies.pending != 0;
@@ -55,12 +55,10 @@ impl Vm<'_> {
         }
         let mut remaining = self.calls_with_timeout();
         remaining.sort_unstable();
-        for call_id in call_ids
+        let ended = call_ids
             .iter()
-            .filter(|call_id| remaining.binary_search(call_id).is_err())
-        {
-            self.cancel_timer(Timer::Call(*call_id));
-        }
+            .filter(|call_id| remaining.binary_search(call_id).is_err());
+        self.cancel_timers(ended.copied().map(Timer::Call).collect());
     }
 }
 

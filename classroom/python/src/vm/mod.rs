@@ -171,7 +171,7 @@ impl<'a> Vm<'a> {
             let rearm = VmOutput::SetTimer(timer, armed.min_ms, armed.max_ms);
             return self.outputs.push(rearm);
         }
-        self.remove_timer(timer);
+        self.remove_timers(&[timer]);
         self.volatile.messages_sent = 0;
         match timer {
             Timer::Sleep(id) => self.wake(WaitState::Sleep(id)),
@@ -184,7 +184,7 @@ impl<'a> Vm<'a> {
         let timers = &self.volatile.timers;
         let shorter = timers.iter().filter(|entry| entry.max_ms < min_ms);
         let fires_after: Vec<Timer> = shorter.map(|entry| entry.timer).collect();
-        self.charge_scan(timers.len());
+        self.charge_loop(timers.len());
         self.charge_copies(fires_after.len())?;
         let index = timers.partition_point(|entry| entry.timer < timer);
         let armed = PendingTimer {
@@ -198,16 +198,23 @@ impl<'a> Vm<'a> {
         Ok(())
     }
 
-    fn cancel_timer(&mut self, timer: Timer) {
-        self.remove_timer(timer);
-        self.outputs.push(VmOutput::CancelTimer(timer));
+    fn cancel_timers(&mut self, mut timers: Vec<Timer>) {
+        if timers.is_empty() {
+            return;
+        }
+        let outputs = timers.iter().copied().map(VmOutput::CancelTimer);
+        self.outputs.extend(outputs);
+        timers.sort_unstable();
+        self.remove_timers(&timers);
     }
 
-    fn remove_timer(&mut self, timer: Timer) {
+    /// Removes the `sorted` timers in a single pass, which setting and keeping the timers has paid for.
+    fn remove_timers(&mut self, sorted: &[Timer]) {
+        let is_kept = |timer: &Timer| sorted.binary_search(timer).is_err();
         let timers = &mut self.volatile.timers;
-        timers.retain(|entry| entry.timer != timer);
+        timers.retain(|entry| is_kept(&entry.timer));
         for other in timers {
-            other.fires_after.retain(|entry| *entry != timer);
+            other.fires_after.retain(is_kept);
         }
     }
 

@@ -250,14 +250,10 @@ impl<'a> Vm<'a> {
 
     fn sleep(&mut self, frame: &mut CallFrame) -> RuntimeResult<Flow> {
         let (min_ms, max_ms) = nodes::delay_range(self, &frame.pop())?;
-        let coroutines = &self.volatile.coroutines;
-        let is_free = |id: &u16| {
-            coroutines
-                .iter()
-                .all(|coroutine| coroutine.wait != WaitState::Sleep(*id))
-        };
+        let mut used_ids: Vec<u16> = self.sleep_ids().collect();
+        used_ids.sort_unstable();
         let id = (0..u16::MAX)
-            .find(is_free)
+            .find(|id| used_ids.binary_search(id).is_err())
             .expect("there are fewer coroutines than timer ids");
         if self.callback_depth > 0 {
             return Err(vm_error!(Unsupported, "python.cannot_wait"));

@@ -169,3 +169,23 @@ fn base_classes_and_members_are_charged() {
         assert!(large >= small + 150, "{statement}: {small} and {large}");
     }
 }
+
+#[test]
+fn each_timer_is_charged_for_those_already_set() {
+    let calls = |within| {
+        cost(&format!(
+            "for _ in range(500): a = ask([], within={within}).take(0)"
+        ))
+    };
+    assert!(calls("10") >= calls("None") + 100_000);
+}
+
+#[test]
+fn cancelled_timers_no_longer_delay_the_others() {
+    let body = "for i in range(100): a = ask([], within=200 - i).take(0)\nsleep(1000)";
+    let cluster = Cluster::start(&program(body), 1);
+    let [sleep] = &cluster.memories[0].timers[..] else {
+        panic!("only the sleep should remain");
+    };
+    assert_eq!(sleep.fires_after, []);
+}
