@@ -153,6 +153,7 @@ impl StageLayout {
     }
 
     /// Returns the free place outside the ring of `nodes` that is nearest to the left or right of `collector`.
+    /// It prefers one to which a line can lead.
     fn place_beside(&self, collector: NodeId, nodes: NodeSet, taken: &[Rect]) -> Option<Rect> {
         let Disc { center, r } = self.node(collector)?;
         let region = self.common_region(collector.into(), collector.into());
@@ -170,16 +171,14 @@ impl StageLayout {
             .iter()
             .map(|it| self.nodes[it.index()].center)
             .collect();
+        let end_in = |bounds: &Rect| tether_end(center, *bounds, widest_seats(*bounds));
         let is_free = |bounds: &Rect| {
             region.contains_rect(*bounds)
                 && !boxes
                     .iter()
                     .any(|other| other.overlaps(bounds.inflate(2.0)))
                 && is_outside_ring(*bounds, &ring, r + BAND_CLEARANCE)
-                && self.is_tether_clear(
-                    collector,
-                    tether_end(center, *bounds, widest_seats(*bounds)),
-                )
+                && self.is_tether_clear(collector, end_in(bounds))
         };
         let (columns, rows) = SEARCH_STEPS;
         let mut steps: Vec<(u8, i8)> = (0..columns)
@@ -198,7 +197,10 @@ impl StageLayout {
                 })
             })
         });
-        places.into_iter().find(is_free)
+        let mut free = places.filter(is_free).peekable();
+        let nearest = free.peek().copied();
+        free.find(|bounds| is_flat(center, end_in(bounds)))
+            .or(nearest)
     }
 
     fn tether(&self, collector: NodeId, place: &CountPlace) -> Option<[Point; 2]> {
@@ -212,8 +214,8 @@ impl StageLayout {
             return None;
         }
         // From above or below, the line would run through the count's words, or look like a link.
-        let is_beside = !(place.bounds.x..place.bounds.right()).contains(&center.x)
-            && (end.y - center.y).abs() < 1.5 * (end.x - center.x).abs();
+        let is_beside =
+            !(place.bounds.x..place.bounds.right()).contains(&center.x) && is_flat(center, end);
         (is_beside && self.is_tether_clear(collector, end)).then_some([rim, end])
     }
 
@@ -233,6 +235,11 @@ fn tether_end(collector: Point, count: Rect, seats: Rect) -> Point {
     } else {
         end
     }
+}
+
+/// Returns whether a line is flat enough not to be taken for a link.
+fn is_flat(from: Point, to: Point) -> bool {
+    (to.y - from.y).abs() < 1.5 * (to.x - from.x).abs()
 }
 
 /// Returns the box that the seats of a count can fill, whatever their number.
