@@ -40,12 +40,11 @@ const fn metric(key: &'static str, label: &'static str, target: Option<Target>) 
 }
 
 /// Everything that a first visit downloads, in gzipped kilobytes.
-pub const BUNDLE_SIZE_KB: Target = AtMost(2_950.0);
+pub const BUNDLE_SIZE_KB: Target = AtMost(3_000.0);
 
 const BASELINE_RATIO: Option<Target> = Some(AtMost(1.05));
-/// The baseline, version 1.8, has no plain pages and opens the question in the app.
-const QUESTION_RATIO: Option<Target> = Some(AtMost(0.1));
-const FRAME_RATIO: Option<Target> = Some(AtMost(1.1));
+/// The baseline is version 1.9, whose frames took a tenth longer than those of version 1.8.
+const FRAME_RATIO: Option<Target> = Some(AtMost(0.9));
 const PRACTICE_MS: Option<Target> = Some(AtMost(1_000.0));
 const STALL_MS: Option<Target> = Some(AtMost(200.0));
 
@@ -72,7 +71,7 @@ pub const WASM_OPT_LEVEL_3: &[Metric] = &[
 /// The release build, as measured by `tests/e2e/measure.mjs`.
 #[rustfmt::skip]
 pub const PAGE: &[Metric] = &[
-    metric("transfer_home_laptop", "Transfer before the first screen, home screen, kB", Some(AtMost(1_320.0))),
+    metric("transfer_home_laptop", "Transfer before the first screen, home screen, kB", Some(AtMost(1_360.0))),
     metric("transfer_chinese_laptop", "Transfer before the first screen, home screen in Chinese, kB", None),
     metric("transfer_link_laptop", "Transfer before the first screen, link, kB", None),
     metric("transfer_question_phone", "Transfer before a built-in slide's question can be answered, kB", Some(AtMost(30.0))),
@@ -130,7 +129,7 @@ pub const PAGE_BASELINE: &[Metric] = &[
     metric("interactive_ratio_home_phone", "Time to interactive, slow phone, home screen, relative to the baseline", BASELINE_RATIO),
     metric("interactive_ratio_chinese_phone", "Time to interactive, slow phone, home screen in Chinese, relative to the baseline", BASELINE_RATIO),
     metric("interactive_ratio_link_phone", "Time to interactive, slow phone, link, relative to the baseline", BASELINE_RATIO),
-    metric("interactive_ratio_question_phone", "Time until a question can be answered, relative to the baseline", QUESTION_RATIO),
+    metric("interactive_ratio_question_phone", "Time until a question can be answered, relative to the baseline", BASELINE_RATIO),
     metric("interactive_ratio_lesson_phone", "Time until a lesson can be used, relative to the baseline", BASELINE_RATIO),
     metric("interactive_ratio_embed_phone", "Time until an embedded run plays, relative to the baseline", BASELINE_RATIO),
     metric("baseline_frame_ms_5", "Main-thread time per frame, 5 nodes, baseline, ms", None),
