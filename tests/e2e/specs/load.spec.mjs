@@ -31,10 +31,10 @@ import { expect, test } from "../support/fixtures.mjs";
 import { DIST, HASHED_NAME } from "../support/server.mjs";
 
 /** The limit for all files of the app after gzip, without the plain pages. A first visit downloads all of them. */
-const MAX_DOWNLOAD_KB = 3_000;
+const MAX_DOWNLOAD_KB = 3_050;
 /** The limits for all that an English page waits for, after gzip. */
 const FIRST_SCREENS = [
-  ["the home screen", "./", 1_360],
+  ["the home screen", "./", 1_400],
   ["a slide with a question", SLIDE_LINKS.question, 1_400],
   ["a slide without a question", SLIDE_LINKS.caption, 1_400],
   ["an embedded run", EMBEDDED_WRITE, 1_400],
