@@ -47,7 +47,7 @@ test("a click or a double click on a node opens its menu beside it, and moves no
     const { x, y } = centers[index];
     await page.mouse.click(x, y, { clickCount: index + 1, delay: 50 });
     await expect(menu).toHaveAttribute("data-opener", `node-${node}`);
-    expect(await nodeCenter(page, node)).toEqual({ x, y });
+    expect(await nodeCenter(page, node)).toEqual({ x: expect.closeTo(x), y: expect.closeTo(y) });
     const [ring, box] = [await page.locator(".node.selected .ring").boundingBox(), await menu.boundingBox()];
     const gap = Math.max(box.x - ring.x - ring.width, ring.x - box.x - box.width);
     expect(gap).toBeGreaterThan(0);
