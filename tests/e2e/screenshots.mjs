@@ -7,7 +7,15 @@ import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { chromium } from "@playwright/test";
 import { STAGE_SCENES } from "./screenshots/stage-scenes.mjs";
-import { openApp, openExample, openExamples, pause, press, waitForFrames, waitForStableLayout } from "./support/app.mjs";
+import {
+  openApp,
+  openExample,
+  openExamples,
+  pause,
+  press,
+  waitForFrames,
+  waitForStableLayout,
+} from "./support/app.mjs";
 import { chromiumOptions } from "./support/browsers.mjs";
 import { LAPTOP, readLectures, readLessons, readRepositoryJson } from "./support/data.mjs";
 import { lessonFrames, slideFrames } from "./support/frames.mjs";

@@ -21,11 +21,17 @@ const readStage = (page) =>
       return { x: x + width / 2, y: y + height / 2 };
     });
     const isRing = !stage.querySelector(".flow-edges, .log-grid");
-    return { sides: `${stage.dataset.components} ${stage.querySelectorAll(".partition-line").length}`, isRing, centers };
+    return {
+      sides: `${stage.dataset.components} ${stage.querySelectorAll(".partition-line").length}`,
+      isRing,
+      centers,
+    };
   });
 
 function largestShift(before, after) {
-  const shifts = after.centers.map(({ x, y }, node) => Math.hypot(x - before.centers[node].x, y - before.centers[node].y));
+  const shifts = after.centers.map(({ x, y }, node) =>
+    Math.hypot(x - before.centers[node].x, y - before.centers[node].y),
+  );
   return Math.max(...shifts);
 }
 
@@ -74,9 +80,13 @@ const slides = readLectures().flatMap(({ id, slides }) =>
 
 for (const [name, visitFrames, screen] of [...steps, ...slides]) {
   for (const viewport of [screen, SHORT_PHONE]) {
-    test(`nodes stay in place in ${name}, ${viewport.width} px wide`, SAMPLE.includes(name) ? {} : SOAK, async ({ page }) => {
-      await page.setViewportSize(viewport);
-      await expectSteadyNodes(page, visitFrames, viewport === SHORT_PHONE);
-    });
+    test(
+      `nodes stay in place in ${name}, ${viewport.width} px wide`,
+      SAMPLE.includes(name) ? {} : SOAK,
+      async ({ page }) => {
+        await page.setViewportSize(viewport);
+        await expectSteadyNodes(page, visitFrames, viewport === SHORT_PHONE);
+      },
+    );
   }
 }
