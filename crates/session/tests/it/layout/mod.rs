@@ -231,7 +231,7 @@ fn flowchart_names_every_cut_and_marks_a_value_that_went_around_one() {
         let labels = labels(&demo, LAPTOP);
         assert!(labels.contains("cut: 1–5, 2→3"), "{labels}");
         // Small diamonds have no room for remarks.
-        assert_eq!(labels.contains("told by others"), nodes == 5, "{labels}");
+        assert_eq!(labels.contains("relayed"), nodes == 5, "{labels}");
     }
 }
 
