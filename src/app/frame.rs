@@ -123,7 +123,9 @@ impl App {
 
 /// Returns `performance.now()`, in milliseconds.
 pub fn performance_now() -> f64 {
-    gloo::utils::window()
-        .performance()
-        .map_or(0.0, |clock| clock.now())
+    thread_local! {
+        /// Each frame reads the clock several times, and looking it up takes longer than reading it.
+        static CLOCK: Option<web_sys::Performance> = gloo::utils::window().performance();
+    }
+    CLOCK.with(|clock| clock.as_ref().map_or(0.0, web_sys::Performance::now))
 }
