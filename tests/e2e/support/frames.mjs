@@ -1,7 +1,7 @@
 // Walks through the frames of a lesson's step or of a slide: the screens at which playback rests.
 // Each walk calls `visit(label)` at every frame.
 
-import { isOnSlide, openApp, press, waitForStableLayout } from "./app.mjs";
+import { expectPaused, isOnSlide, openApp, press, waitForStableLayout } from "./app.mjs";
 
 /** The longest time for which the overlap proof keeps its text during an animation. */
 const LONGEST_PAUSE_MS = 3000;
@@ -13,12 +13,18 @@ export const lessonFrames = (lesson, step) => async (page, visit) => {
   await openApp(page, `?lesson=${lesson}&step=${step}`);
   const nextCaption = page.getByTestId("learn-next-caption");
   let captions = 0;
-  const visitCaptions = async () => {
+  // A busy run takes several frames for a jump, and shows its last caption meanwhile.
+  const waitForRest = async () => {
     await waitForStableLayout(page);
+    await expectPaused(page);
+    await waitForStableLayout(page);
+  };
+  const visitCaptions = async () => {
+    await waitForRest();
     while (await nextCaption.isVisible()) {
       await visit(`caption ${++captions}`);
       await nextCaption.click();
-      await waitForStableLayout(page);
+      await waitForRest();
     }
   };
   await visitCaptions();
