@@ -102,7 +102,8 @@ async fn majority_commits_minority_blocks_and_nodes_converge_on_the_ring() {
 
 /// Plays the demo with seven nodes.
 async fn play_partition_demo() {
-    let tallies = &["4 of 7 votes", "x = 2 is committed", "3 of 7 votes"];
+    // In a narrow column, a count that names its collector leaves out the word "votes".
+    let tallies = &["4 of 7", "x = 2 is committed", "3 of 7"];
     grow_to_seven_nodes().await;
     write('A', 1, "ok").await;
 
