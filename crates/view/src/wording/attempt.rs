@@ -103,9 +103,10 @@ impl Attempt {
         }
     }
 
-    /// Qualifies a lack of votes while a repair can still remedy it.
+    /// Qualifies a lack of votes while a repair can still remedy it. None helps a deposed leader.
     fn shortfall(&self, lack: LocalizedMsg) -> LocalizedMsg {
-        let can_recover = self.is_open() && !self.tally.has_too_few_asked();
+        let can_recover =
+            self.is_open() && !self.tally.has_too_few_asked() && !self.is_collector_deposed;
         if can_recover && self.outcome == AttemptOutcome::NoQuorum {
             msg!("flow.result.so_far", lack = lack)
         } else {
