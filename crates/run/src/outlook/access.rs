@@ -20,6 +20,8 @@ pub struct QuorumShortage {
     pub electorate: Electorate,
     /// It matters which nodes are reachable, so their number explains nothing.
     pub needs_sets: bool,
+    /// The number of voters that would be enough, if their number is all that matters. It is `None` for replicas.
+    pub needed: Option<u8>,
     /// What the side can still do.
     pub access: Access,
 }
@@ -82,6 +84,7 @@ impl Cursor {
             voters,
             electorate: Electorate::Replicas,
             needs_sets: false,
+            needed: None,
             access,
         };
         if let Some(reach) = self.key_reach(key, side) {
@@ -111,6 +114,8 @@ impl Cursor {
                 Electorate::AllNodes
             },
             needs_sets,
+            needed: (reachable.len()..=voters.len())
+                .find(|count| !needs_sets && self.can_serve_with(*count)),
             access,
         })
     }

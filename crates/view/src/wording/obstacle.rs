@@ -121,7 +121,17 @@ fn describe_shortage(
             msg!("status.reachable.replicas", count = count, total = total)
         }
     };
+    // A majority would seem to be enough.
+    let is_majority = count > shortage.voters.len() / 2;
     match tense {
+        Tense::Present if let Some(needed) = shortage.needed.filter(|_| is_majority) => {
+            msg!(
+                "status.too_few_nodes.needed",
+                request = request,
+                nodes = nodes,
+                needed = needed
+            )
+        }
         Tense::Present => {
             msg!("status.too_few_nodes", request = request, nodes = nodes)
         }
