@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use quorate_core::ids::{ClientId, Endpoint, NodeId};
 use quorate_protocol_api::inspect::LogTransfer;
+use quorate_protocol_api::{Protocol as _, Slot, SlotContent};
 use quorate_run::Run;
 use quorate_view::logs::transfer_in;
 use quorate_view::{DeliveryStatus, InFlightMessage, LossReason};
@@ -202,13 +203,28 @@ impl<'a> PathFinder<'a> {
         between.min_by(|a, b| (a - start.y).abs().total_cmp(&(b - start.y).abs()))
     }
 
+    /// Returns the cell for the first entry that a message carries. An entry that is beyond the end of a log has
+    /// none unless it will be stored, since an arrow into that cell would suggest that the log can have a gap.
     fn target_cell(&self, grid: &LogGrid, message: &InFlightMessage) -> Option<Rect> {
+        let receiver = message.to.node()?;
         let slot = match transfer_in(self.run, message.message)? {
+            LogTransfer::Entries { first_slot, .. }
+                if message.effect.is_none() && self.follows_gap(receiver, first_slot) =>
+            {
+                return None;
+            }
             LogTransfer::Entries { first_slot, .. } => first_slot,
             LogTransfer::Snapshot { end } => end.checked_sub(1)?,
         };
-        let row = self.layout.node(message.to.node()?)?;
+        let row = self.layout.node(receiver)?;
         let column = grid.column_of(slot);
         (column < grid.columns.len()).then(|| grid.cell(column, row))
+    }
+
+    /// Returns whether `node` stores nothing in the slot before `slot`.
+    fn follows_gap(&self, node: NodeId, slot: Slot) -> bool {
+        let durable = &self.run.cursor().world.nodes[node.index()].durable;
+        let content = |slot| self.run.protocol().slot_content(durable, slot);
+        slot.checked_sub(1).map(content) == Some(SlotContent::Empty)
     }
 }

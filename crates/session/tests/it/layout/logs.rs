@@ -348,3 +348,41 @@ fn nothing_moves_when_held_back_layers_appear() {
         assert_eq!(before, after);
     }
 }
+
+#[test]
+fn entry_beyond_the_end_of_a_log_stays_out_of_its_cells() {
+    let mut demo = Demo::open("raft", 3).expect("Raft allows three nodes");
+    let leader = cluster_view(&demo.run).coordinator;
+    let follower = NodeId((leader.expect("a leader was elected").0 + 1) % 3);
+    demo.act(Action::Kill(follower));
+    demo.write(0);
+    demo.wait(300);
+    demo.write(0);
+    demo.act(Action::Restart(follower));
+    let mut messages = Vec::new();
+    let mut refused = 0;
+    for _ in 0..200 {
+        demo.wait(1);
+        in_flight_messages(&demo.run, &mut messages);
+        let is_refused = |it: &&quorate_view::InFlightMessage| {
+            it.to == follower.into() && it.progress > 0.94 && it.effect.is_none()
+        };
+        for message in messages.iter().filter(is_refused) {
+            let Some(LogTransfer::Entries { first_slot, .. }) =
+                transfer_in(&demo.run, message.message)
+            else {
+                continue;
+            };
+            let cluster = cluster_view(&demo.run);
+            let layout = BESIDE_CARD.layout(&cluster, LayoutName::Logs);
+            let grid = layout.log_grid.as_ref().expect("the logs fit");
+            let row = layout.node(follower).expect("the node has a row");
+            let cell = grid.cell_of(first_slot, row).expect("the slot is in view");
+            let frame = StageFrame::draw(&demo.run, &cluster, &layout, Lang::En);
+            let mut positions = frame.moving.positions.iter();
+            assert!(!positions.any(|(id, at)| *id == message.message && cell.contains(*at)));
+            refused += 1;
+        }
+    }
+    assert!(refused > 0);
+}
