@@ -101,32 +101,27 @@ pub(super) fn ClientButtons(props: &ClientButtonsProps) -> Html {
     );
     let fill = |button| classes!((requests.filled == button).then_some("primary"));
     let fill_first = |button| classes!(fill(button), fill(FilledButton::FirstOfEachClient));
-    // When one replaces the other, the focus moves over. A screen reader would not say that a label has changed.
-    let write_id = format!("write-{}", client.letter());
-    let successors = format!("hold-time-out {write_id}");
-    let group_id = if props.is_held {
-        "hold".to_owned()
-    } else {
-        format!("buttons-{}", client.letter())
-    };
+    // Both are the same element, so that the focus stays on it when a write becomes blocked.
     let first = if props.is_held {
         html! {
-            <Button key="time-out" id="hold-time-out" class={fill_first(FilledButton::TimeOut)}
-                intent={Intent::Play(true)}>
+            <Button id="hold-time-out" class={fill_first(FilledButton::TimeOut)} intent={Intent::Play(true)}>
                 { context.t(key!("hold.time_out")) }
             </Button>
         }
     } else {
         html! {
-            <Button key="write" id={write_id} class={fill_first(FilledButton::Write(client))}
-                intent={Intent::Write(client)} hint={write_value.clone()} {disabled}>
-                // There is no room for the value beside a second button.
-                { if requests.supports_read { write } else { write_value.as_str() } }
+            <Button id={format!("write-{}", client.letter())} class={fill_first(FilledButton::Write(client))}
+                intent={Intent::Write(client)} {disabled}>
+                // There is no room for the value beside a second button. As the button's own tooltip, it would be
+                // spoken after each press, and taken for the value that was just written.
+                <span title={write_value.clone()}>
+                    { if requests.supports_read { write } else { write_value.as_str() } }
+                </span>
             </Button>
         }
     };
     html! {
-        <div {class} role="group" ref={root} data-testid={group_id} data-opener={successors}
+        <div {class} role="group" ref={root} data-testid={props.is_held.then_some("hold")}
             aria-label={render(&msg!("stage.client", client = client), context.lang)}>
             { first }
             if !props.is_held {

@@ -109,6 +109,15 @@ test("the sandbox announces the next step, and every node that a repair restarts
   await expect.poll(() => saidBy("announcement")).toMatch(/3 restart.*4 restart.*5 restart/);
 });
 
+test("the sandbox says that a blocked client's button has changed", async ({ page }) => {
+  const saidBy = await listen(page);
+  await openApp(page, "?view=explore");
+  await press(page, "3", "k", "4", "k", "5", "k");
+  await page.getByTestId("write-A").press("Enter");
+  await expect.poll(() => saidBy("live-status")).toContain("client A is now “Let it time out”");
+  await expect(page.getByTestId("hold-time-out")).toBeFocused();
+});
+
 test("a programming task announces a failed and a passed check", async ({ page }) => {
   const [task] = readTasks();
   const saidBy = await listen(page);

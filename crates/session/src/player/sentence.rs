@@ -104,11 +104,16 @@ impl Player {
                 step.replace("**", "")
             )
         });
+        // A screen reader does not say that the label of the focused button has changed.
+        let timeout = active.hold().and_then(|hold| hold.timeout);
+        let new_button =
+            timeout.map(|(client, _)| render(&msg!("hold.new_button", client = client), lang));
         let lines = text.lines.into_iter();
         lines
             .map(|line| format!("{} {}", line.headline, line.body))
             .chain(text.remarks)
             .chain(advice)
+            .chain(new_button)
             .chain(next_step)
             .collect()
     }
