@@ -23,7 +23,6 @@ pub(crate) struct EndpointButtonProps {
     pub tab_stop: bool,
     /// The accessible name.
     pub name: String,
-    pub on_focus: Callback<Endpoint>,
 }
 
 #[component]
@@ -45,7 +44,6 @@ pub(crate) fn EndpointButton(props: &EndpointButtonProps) -> Html {
         selected.then_some("selected"),
         in_selection.then_some("in-selection")
     );
-    let onfocus = props.on_focus.reform(move |_: FocusEvent| endpoint);
     let keyed_group = |(index, group): (usize, &ShapeGroup)| {
         // A node can have two outer notes.
         let earlier = props.groups[..index].iter();
@@ -56,7 +54,7 @@ pub(crate) fn EndpointButton(props: &EndpointButtonProps) -> Html {
     html! {
         <g {class} role="button" tabindex={if props.tab_stop { "0" } else { "-1" }}
             data-endpoint={endpoint_key(endpoint)} data-testid={id} data-status={status}
-            aria-label={props.name.clone()} aria-pressed={(selected || in_selection).to_string()} {onfocus}>
+            aria-label={props.name.clone()} aria-pressed={(selected || in_selection).to_string()}>
             <path class="ring" d={props.ring.svg_path()} />
             // Keyed, so that a new label does not restart the animation of the value.
             <g aria-hidden="true">{ props.groups.iter().enumerate().map(keyed_group).collect::<Html>() }</g>

@@ -1,4 +1,4 @@
-//! The layer of the stage that has the nodes and clients. It is a single stop for the Tab key.
+//! The layer of the stage that has the nodes and clients.
 
 use quorate_core::ids::{Endpoint, NodeId};
 use quorate_render::layout::StageLayout;
@@ -9,26 +9,18 @@ use yew::prelude::*;
 
 use super::endpoint_button::{EndpointButton, endpoint_key};
 
-/// Renders a button for each endpoint in `bodies`. Unlike a component, a hook can borrow the shapes.
-#[hook]
-pub(super) fn use_endpoint_buttons(
+/// In a larger cluster, the Tab key stops only at the first node, and the arrow keys lead to the others.
+const MAX_NODES_WITH_TAB_STOPS: usize = 9;
+
+/// Renders a button for each endpoint in `bodies`.
+pub(super) fn endpoint_buttons(
     bodies: &[ShapeGroup],
     cluster: &ClusterView,
     layout: &StageLayout,
     selection: Selection,
     text: &TextForm,
 ) -> Html {
-    let tab_stop = use_state(|| Endpoint::Node(NodeId(0)));
-    // A stable callback, because a new one would re-render every node.
-    let focused = {
-        let set = tab_stop.setter();
-        use_callback((), move |endpoint, ()| set.set(endpoint))
-    };
-    let tab_stop = if layout.position(*tab_stop).is_some() {
-        *tab_stop
-    } else {
-        Endpoint::Node(NodeId(0))
-    };
+    let is_small = cluster.nodes.len() <= MAX_NODES_WITH_TAB_STOPS;
     // The shape groups of a node or client are contiguous, and the first is its body.
     let body = |groups: &[ShapeGroup]| {
         let GroupOwner::Endpoint(endpoint) = groups.first()?.owner else {
@@ -47,8 +39,8 @@ pub(super) fn use_endpoint_buttons(
         let name = text.endpoint(endpoint)?.clone();
         Some(html! {
             <EndpointButton key={endpoint_key(endpoint)} {endpoint} groups={groups.to_vec()}
-                ring={layout.ring_around(endpoint)?} {status} {selected} {in_selection} tab_stop={tab_stop == endpoint}
-                {name} on_focus={focused.clone()} />
+                ring={layout.ring_around(endpoint)?} {status} {selected} {in_selection} {name}
+                tab_stop={is_small || endpoint == NodeId(0).into()} />
         })
     };
     bodies

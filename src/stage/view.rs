@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use quorate_core::i18n::{render, t};
+use quorate_core::i18n::render;
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
+use quorate_core::msg;
 use quorate_core::op::Key;
-use quorate_core::{key, msg};
 use quorate_render::layout::StageLayout;
 use quorate_render::stage::{
     Focus, Foreground, GroupKind, NetworkView, conversation, draw_cluster,
@@ -18,7 +18,7 @@ use yew::prelude::*;
 
 use super::client_buttons::{ClientButtons, ClientRequests};
 use super::conversation::Conversation;
-use super::endpoints::use_endpoint_buttons;
+use super::endpoints::endpoint_buttons;
 use super::fade::use_fade;
 use super::gesture::Drag;
 use super::handle::StageHandle;
@@ -160,7 +160,7 @@ pub fn StageView(props: &StageViewProps) -> Html {
     let (backdrop, bodies) = groups.split_at(first_body.unwrap_or(groups.len()));
     let text_form = use_text_form(props);
     let (text, text_html) = &*text_form;
-    let endpoints = use_endpoint_buttons(bodies, cluster, &stage_layout, props.selection, text);
+    let endpoints = endpoint_buttons(bodies, cluster, &stage_layout, props.selection, text);
     let layer = |is_ground: bool| {
         let groups = backdrop
             .iter()
@@ -182,8 +182,7 @@ pub fn StageView(props: &StageViewProps) -> Html {
     let components = &cluster.components;
     html! {
         <div {class} role="group"
-            aria-label={render(&label, lang)} aria-description={t(lang, key!("stage.keys"))}
-            data-testid="stage" tabindex="-1"
+            aria-label={render(&label, lang)} data-testid="stage" tabindex="-1"
             data-components={format_components(components)} data-faults={cluster.faults.len().to_string()}
             data-fading={props.fade.map(|_| "true")} ref={wrapper}
             onpointerdown={pointer(StageHandlers::press)} onpointermove={pointer(StageHandlers::move_to)}

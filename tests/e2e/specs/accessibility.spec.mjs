@@ -95,6 +95,8 @@ test("Tab reaches the main controls, and a button and a node show their focus", 
     "library",
     "menu",
     "node-1",
+    "node-5",
+    "client-A",
     "cluster-nodes",
     "tool-kill",
     "write-A",
@@ -116,9 +118,4 @@ test("every tab stop shows its focus", SOAK, async ({ page }) => {
   test.slow();
   await openWithInspector(page);
   await forEachTabStop(page, (element) => expectFocusIndicator(page, element));
-  // These are reached with the arrow keys instead of Tab.
-  for (const testId of ["node-3", "node-4", "client-A"]) {
-    await page.getByTestId(testId).focus();
-    await expectFocusIndicator(page, page.getByTestId(testId));
-  }
 });
