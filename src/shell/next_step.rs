@@ -15,7 +15,7 @@ use super::toolbar::{tool_id, tool_label};
 use crate::context::Button;
 use crate::plugin::Link;
 use crate::stage::draft_button_id;
-use crate::widgets::inline_markup;
+use crate::widgets::{inline_markup, inline_passage};
 
 /// Renders the pill. `lesson` is what the last suggestion offers.
 pub(crate) fn next_step(session: &Session, lesson: Option<&Link>) -> Option<Html> {
@@ -60,9 +60,9 @@ fn opener(mode: PointerMode) -> Option<String> {
 
 fn recipient_prompt(node: NodeId, lang: Lang) -> Html {
     html! {
-        <div key="recipient" class="prompt passage" tabindex="-1" data-testid="recipient-prompt"
+        <div key="recipient" class="prompt" data-testid="recipient-prompt"
             data-opener={format!("node-{}", node.display_number())}>
-            <span>{ render(&msg!("tools.recipient", node = node), lang) }</span>
+            { inline_passage(render(&msg!("tools.recipient", node = node), lang).into()) }
             <Button id="recipient-cancel" intent={Intent::ChooseRecipient(None)}>
                 { t(lang, key!("tools.cancel")) }
             </Button>
@@ -80,10 +80,10 @@ fn partition_prompt(active: &ActiveRun, lang: Lang) -> Html {
         render(&msg!("tools.selected_nodes", nodes = selected), lang)
     };
     html! {
-        <div key="partition" class="prompt passage" tabindex="-1" data-testid="partition-prompt"
+        <div key="partition" class="prompt" data-testid="partition-prompt"
             data-opener={opener(PointerMode::Partition)}>
             // The buttons come last, so that they stay in place when the text changes.
-            <span>{ prompt }</span>
+            { inline_passage(prompt.into()) }
             if selected.is_empty() && active.repairs().contains(&Action::HealAll) {
                 <Button id="heal-network" intent={Intent::ApplyAction(Action::HealAll)}>
                     { t(lang, key!("tools.heal_network")) }
@@ -117,9 +117,9 @@ fn replica_prompt(
         ),
     };
     html! {
-        <div key="replicas" class="prompt passage" tabindex="-1" data-testid="replica-prompt"
+        <div key="replicas" class="prompt" data-testid="replica-prompt"
             data-opener={draft_button_id(draft)}>
-            <span>{ render(&prompt, lang) }</span>
+            { inline_passage(render(&prompt, lang).into()) }
             <Button id="replicas-send" class="primary" intent={Intent::SendToSelection} disabled={count == 0}>
                 { t(lang, key!("tools.send")) }
             </Button>
@@ -143,11 +143,10 @@ fn tool_prompt(tool: PendingTool, suggestion: Option<Html>, lang: Lang) -> Html 
         Some(tool) => msg!("tools.done_with", tool = tool),
         None => msg!("tools.done"),
     };
-    // The status announces a suggestion.
-    let class = classes!("prompt", suggestion.is_none().then_some("passage"));
     html! {
-        <div key="tool" {class} tabindex="-1" data-testid="tool-prompt" data-opener={opener(mode)}>
-            { suggestion.unwrap_or_else(|| html! { <span>{ t(lang, prompt) }</span> }) }
+        <div key="tool" class="prompt" data-testid="tool-prompt" data-opener={opener(mode)}>
+            // The status announces a suggestion.
+            { suggestion.unwrap_or_else(|| inline_passage(t(lang, prompt).into())) }
             <Button id="tool-cancel" intent={Intent::DisarmTool}>{ render(&done, lang) }</Button>
         </div>
     }

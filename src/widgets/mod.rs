@@ -31,9 +31,15 @@ pub fn use_document_flag(name: &'static str, is_set: bool) {
 /// Renders a *passage*: text that the user must read before going on, such as a question or its verdict.
 ///
 /// When a passage appears or changes, it takes the focus if no control has that. Otherwise, screen readers
-/// announce its new lines. Give it paragraphs or headings, which they read in full.
+/// announce its new lines. Give it paragraphs or headings, which they read in full. Keep buttons outside,
+/// since a label such as "Try again" would be read as part of the text.
 pub fn passage(content: Html) -> Html {
     html! { <div class="passage" tabindex="-1">{ content }</div> }
+}
+
+/// Renders a [`passage`] that shares its line with buttons.
+pub fn inline_passage(content: Html) -> Html {
+    html! { <span class="passage" tabindex="-1">{ content }</span> }
 }
 
 /// Renders text in which `**` delimits bold spans and backticks delimit code. HTML is escaped.

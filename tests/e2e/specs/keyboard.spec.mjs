@@ -36,7 +36,7 @@ test("focus moves on when the focused button is replaced", SOAK, async ({ page }
 
   // After a mouse click no control has the focus, so that Space still toggles playback.
   await page.getByTestId("tool-partition").click();
-  await expect(page.getByTestId("partition-prompt")).toBeFocused();
+  await expect(page.getByTestId("partition-prompt").locator(".passage")).toBeFocused();
   await press(page, "Escape");
   await expect(page.getByTestId("partition-prompt")).toBeHidden();
   expect(await page.evaluate(() => document.activeElement.tagName)).toBe("BODY");

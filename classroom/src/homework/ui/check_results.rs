@@ -2,7 +2,7 @@
 
 use quorate_app::context::{AppContext, Button};
 use quorate_app::widgets::icons::{Icon, outline_icon};
-use quorate_app::widgets::{inline_markup, passage};
+use quorate_app::widgets::{inline_markup, inline_passage, passage};
 use quorate_core::i18n::render;
 use quorate_core::{key, msg};
 use quorate_grader::task::{Check, CheckResult, CheckVerdict, Failure, FailureKind};
@@ -116,13 +116,18 @@ fn reason(failure: &Failure, context: &AppContext) -> Html {
 pub(crate) fn counterexample_caption(attempt: &TaskAttempt, context: &AppContext) -> Option<Html> {
     let (index, failure) = attempt.check.as_ref()?.watched_failure()?;
     let name = attempt.task.checks[index].name.in_lang(context.lang);
-    Some(passage(html! {
+    let text = html! {
+        <>
+            <b>{ render(&msg!("task_check.caption", check = name), context.lang) }</b>{ " " }
+            { inline_markup(&render(&failure.reason, context.lang)) }
+        </>
+    };
+    Some(html! {
         <p class="stage-caption counterexample-caption" data-testid="check-caption" data-opener="check-results">
             <Button id="check-back" class="small primary" intent={Intent::from(TaskIntent::CloseCounterexample)}>
                 { context.t(key!("task_check.back")) }
             </Button>
-            <b>{ render(&msg!("task_check.caption", check = name), context.lang) }</b>{ " " }
-            { inline_markup(&render(&failure.reason, context.lang)) }
+            { inline_passage(text) }
         </p>
-    }))
+    })
 }

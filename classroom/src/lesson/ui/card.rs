@@ -4,7 +4,9 @@
 use quorate_app::browser::{dom, url};
 use quorate_app::context::{AppContext, Button, use_app_context};
 use quorate_app::widgets::icons::{Icon, outline_icon};
-use quorate_app::widgets::{inline_markup, non_breaking, passage, use_document_flag};
+use quorate_app::widgets::{
+    inline_markup, inline_passage, non_breaking, passage, use_document_flag,
+};
 use quorate_content::Content;
 use quorate_core::i18n::{Lang, TextKey, render, with_fallback};
 use quorate_core::localized::LocalizedString;
@@ -85,7 +87,7 @@ pub(crate) fn LessonCard(props: &LessonCardProps) -> Html {
         (Some(step), Some(CardContent::Caption(index))) => {
             caption(&step.captions[index], props, context)
         }
-        (Some(_), Some(CardContent::LeadIn)) => passage(skip_prompt(key!("learn.watch"), context)),
+        (Some(_), Some(CardContent::LeadIn)) => skip_prompt(key!("learn.watch"), context),
         (Some(_), None) => changed_run_notice(context),
         (None, _) => {
             return html! { <LessonEnd key={position.lesson.id.clone()} position={position.clone()} /> };
@@ -162,12 +164,12 @@ fn step_bar(lesson: &Lesson, current: usize, lang: Lang) -> Html {
     html! { <span class="steps">{ for (0..lesson.steps.len()).map(step) }</span> }
 }
 
-/// Renders what to do during playback, after a link that skips it.
+/// Renders what to do during playback, and a link that skips it.
 fn skip_prompt(prompt: TextKey, context: &AppContext) -> Html {
     html! {
         <p class="aside">
+            { inline_passage(context.t(prompt).into()) }{ " " }
             { context.button("learn-skip", "link", key!("learn.skip"), Intent::from(LearnIntent::Skip)) }
-            <span>{ " " }{ context.t(prompt) }</span>
         </p>
     }
 }
@@ -201,6 +203,10 @@ fn caption_controls(props: &LessonCardProps, context: &AppContext) -> Html {
     }
 }
 
+fn separator() -> Html {
+    html! { <span class="separator" aria-hidden="true">{ "·" }</span> }
+}
+
 fn back_link(context: &AppContext) -> Html {
     let back = Intent::from(LearnIntent::Back);
     context.button("learn-back", "link", key!("learn.previous_caption"), back)
@@ -221,7 +227,7 @@ fn question(step: &LessonStep, props: &LessonCardProps, context: &AppContext) ->
             { options(step, answer, lang) }
             if answer.is_none() {
                 <p class="aside">
-                    if props.can_go_back { { back_link(context) }<span class="separator" aria-hidden="true">{ "·" }</span> }
+                    if props.can_go_back { { back_link(context) }{ separator() } }
                     <span>{ context.t(key!("learn.waiting_for_guess")) }{ " " }</span>
                     { context.button("learn-reveal", "link", key!("learn.reveal"), Intent::from(LearnIntent::Reveal)) }
                 </p>
@@ -241,7 +247,8 @@ pub(crate) fn options(step: &LessonStep, answer: Option<Answer>, lang: Lang) -> 
         html! {
             <Button key={index} id={format!("option-{}", index + 1)} class="option"
                 intent={Intent::from(LearnIntent::Guess(index))} disabled={answer.is_some()} pressed={guessed}>
-                <kbd>{ index + 1 }</kbd><span>{ non_breaking(choice.text.in_lang(lang)) }</span>
+                // Spoken, the key would run into an option that starts with a number.
+                <kbd aria-hidden="true">{ index + 1 }</kbd><span>{ non_breaking(choice.text.in_lang(lang)) }</span>
             </Button>
         }
     };
@@ -273,13 +280,6 @@ fn explanation(step: &LessonStep, props: &LessonCardProps, context: &AppContext)
             <div class="lesson-section" hidden={step.question.explanation.is_empty()}>
                 <h3>{ context.t(key!("learn.explanation")) }</h3>
                 <p>{ inline_markup(step.question.explanation.in_lang(lang)) }</p>
-                { step.experiment().map(|experiment| html! {
-                    <Button id="learn-experiment" class="link"
-                        intent={Intent::Panel(Some(experiments::state::panel(experiment)))}>
-                        { context.t(key!("learn.open_experiment")) }
-                    </Button>
-                }) }
-                { example_link(step, context) }
             </div>
         </>
     };
@@ -291,13 +291,21 @@ fn explanation(step: &LessonStep, props: &LessonCardProps, context: &AppContext)
             <Button id="learn-next" class="primary large" intent={Intent::from(LearnIntent::Next)}>
                 { context.t(next) }
             </Button>
-            <p class="aside middle">
+            <div class="aside middle">
                 { context.t(key!("learn.or")) }{ " " }
                 <Button id="learn-explore" class="link" intent={Intent::from(LearnIntent::TryRun)}
                     hint={context.t(key!("learn.free_play.hint"))}>
                     { context.t(key!("learn.free_play")) }
                 </Button>
-            </p>
+                if let Some(experiment) = step.experiment() {
+                    { separator() }
+                    <Button id="learn-experiment" class="link"
+                        intent={Intent::Panel(Some(experiments::state::panel(experiment)))}>
+                        { context.t(key!("learn.open_experiment")) }
+                    </Button>
+                }
+                { example_link(step, context) }
+            </div>
         </>
     }
 }
@@ -311,7 +319,7 @@ fn example_link(step: &LessonStep, context: &AppContext) -> Option<Html> {
         <div>
             <Button id="learn-example" class="link" intent={Intent::OpenPreset(example.id)}
                 hint={context.t(key!("learn.free_play.hint"))}>
-                { title }
+                { render(&msg!("learn.open_example", title = title.as_str()), context.lang) }
             </Button>
         </div>
     })

@@ -4,7 +4,7 @@
 //! challenge's *par* is the number of actions in the best known solution.
 
 use quorate_app::context::{AppContext, use_app_context};
-use quorate_app::widgets::{inline_markup, passage};
+use quorate_app::widgets::{inline_markup, inline_passage};
 use quorate_core::i18n::render;
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_core::{key, msg};
@@ -51,11 +51,13 @@ pub(crate) fn challenge_banner(
         ),
     };
     let has_next = class == Some("done") && challenge.next.is_some();
-    passage(html! {
+    html! {
         <p class={classes!("stage-caption", "challenge-banner", class)} data-testid="challenge">
-            <b>{ inline_markup(challenge.text.in_lang(context.lang)) }</b>
+            <b>{ inline_passage(inline_markup(challenge.text.in_lang(context.lang))) }</b>
             { challenge.hint.as_ref().map(|hint| html! { <Hint key={hint.en.clone()} text={hint.clone()} /> }) }
-            <span data-testid="challenge-feedback">{ feedback.map(|feedback| render(&feedback, context.lang)) }</span>
+            <span data-testid="challenge-feedback">
+                { feedback.map(|feedback| inline_passage(render(&feedback, context.lang).into())) }
+            </span>
             if has_next {
                 { context.button(
                     "challenge-next",
@@ -87,7 +89,7 @@ pub(crate) fn challenge_banner(
                 Intent::from(LearnIntent::Return),
             ) }
         </p>
-    })
+    }
 }
 
 #[derive(PartialEq, Properties)]
@@ -101,7 +103,7 @@ fn Hint(props: &HintProps) -> Html {
     let context = use_app_context();
     let is_shown = use_state(|| false);
     if *is_shown {
-        let text = inline_markup(props.text.in_lang(context.lang));
+        let text = inline_passage(inline_markup(props.text.in_lang(context.lang)));
         return html! { <span class="challenge-hint" data-testid="challenge-hint">{ text }</span> };
     }
     html! {
