@@ -61,6 +61,7 @@ for (const lesson of readLessons()) {
       await skipUntil(page, "learn-next");
       await expect(focusedPassage(page).getByTestId("lesson-outcome")).toBeAttached();
       if (options.length > 0) await expectText(focusedPassage(page), options[0].correct ? /^Correct/ : /^Incorrect/);
+      await expect(page.locator(".passage button"), "a label would be read as text").toHaveCount(0);
       await activate(page, "learn-next");
     }
     await expectFocusOnPassageWith(page, "exercise-start");
@@ -68,17 +69,20 @@ for (const lesson of readLessons()) {
     await press(page, "Tab", "Enter");
     await expect(page.getByTestId("exercise-start")).toBeHidden();
     await expect(focusedPassage(page)).toBeVisible();
+    await expect(page.locator(".passage button")).toHaveCount(0);
   });
 }
 
-test("Continue keeps the focus, and the next caption is announced", async ({ page }) => {
+test("Continue says that the run is playing, and the next caption takes the focus", async ({ page }) => {
   const saidBy = await listen(page);
   await openApp(page, "?lesson=replication");
   const caption = page.getByTestId("lesson-caption");
   const first = await caption.textContent();
   await activate(page, "learn-next-caption");
   await expect(caption).not.toHaveText(first);
-  await expect.poll(() => saidBy("announcement")).toContain(await caption.textContent());
+  await expectFocusOnPassageWith(page, "lesson-caption");
+  expect(await saidBy("announcement")).toContain("The run is playing.");
+  await press(page, "Tab");
   await expect(page.getByTestId("learn-next-caption")).toBeFocused();
 });
 

@@ -95,7 +95,7 @@ pub(crate) fn LessonCard(props: &LessonCardProps) -> Html {
     };
     let page = match props.content {
         Some(CardContent::LeadIn) => "lead-in",
-        Some(CardContent::Caption(_)) => "captions",
+        Some(CardContent::Caption(index)) => &format!("caption {index}"),
         Some(CardContent::Question) => "question",
         Some(CardContent::Explanation) => "explanation",
         None => "changed",
@@ -185,6 +185,9 @@ fn caption(caption: &Caption, props: &LessonCardProps, context: &AppContext) -> 
     html! {
         <>
             { passage(html! { <p {class} lang={lang.tag()} data-testid="lesson-caption">{ inline_markup(text) }</p> }) }
+            <p class="sr-only">
+                if is_outdated { { inline_passage(context.t(key!("learn.playing")).into()) } }
+            </p>
             { caption_controls(props, context) }
         </>
     }
