@@ -26,6 +26,7 @@ test("focus moves on when the focused button is replaced", SOAK, async ({ page }
   await page.getByTestId("partition-confirm").press("Enter");
   await expect(page.getByTestId("tool-partition")).toBeFocused();
   await page.getByTestId("tool-cut").press("Enter");
+  await expect(page.getByTestId("tool-prompt").locator(".passage")).toBeFocused();
   await page.getByTestId("tool-cancel").press("Enter");
   await expect(page.getByTestId("tool-cut")).toBeFocused();
 

@@ -103,9 +103,9 @@ impl Player {
             self.active_run.arm(tool);
         } else {
             self.active_run.pick_nodes_for(Some(mode));
-            // Enter must confirm the nodes, and not press the button again.
-            self.effects.push(BrowserEffect::BlurButton);
         }
+        // The prompt of every mode gets the focus. Enter must confirm the nodes, and not press the button again.
+        self.effects.push(BrowserEffect::BlurButton);
         Ok(())
     }
 
