@@ -89,7 +89,18 @@ fn row(broadcast: &WaitingBroadcast, lang: Lang) -> Html {
         message = message.clone(),
         from = from.clone()
     );
-    let drop = msg!("manual.drop_hint", message = message.clone(), from = from);
+    let drop = match broadcast.messages.as_slice() {
+        [only] => {
+            let to = quorate_run::endpoint_label(only.key.to);
+            msg!(
+                "manual.drop_one_hint",
+                message = message.clone(),
+                from = from,
+                to = to
+            )
+        }
+        _ => msg!("manual.drop_hint", message = message.clone(), from = from),
+    };
     let first = broadcast.messages[0].id.0;
     html! {
         <li key={first} data-testid={format!("broadcast-{sender}-{}", broadcast.sent_at.0)}>

@@ -6,7 +6,9 @@ use std::rc::Rc;
 
 use gloo::timers::callback::Timeout;
 use quorate_core::i18n::{render, render_capitalized, t};
+use quorate_core::msg;
 use quorate_render::stage::TextForm;
+use quorate_session::suggestion::Suggestion;
 use quorate_session::{Announcement, Selection};
 use quorate_view::{message_detail, retained_event};
 use yew::prelude::*;
@@ -82,6 +84,19 @@ impl LiveStatus {
 }
 
 impl App {
+    /// Returns the spoken status. The last suggestion is only a question, so the name of its button follows.
+    pub(super) fn spoken_status(&self) -> Vec<String> {
+        let mut lines = self.session.spoken_status();
+        if let Some(link) = &self.links.further_reading
+            && !lines.is_empty()
+            && self.session.shown_suggestion() == Some(Suggestion::Lesson)
+        {
+            let button = msg!("suggestion.lesson.button", label = link.label);
+            lines.push(render(&button, self.session.lang()));
+        }
+        lines
+    }
+
     pub(super) fn announce(&self, announcement: Announcement) {
         let lines = match announcement {
             Announcement::Selection => vec![self.describe_selection()],

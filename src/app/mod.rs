@@ -249,7 +249,7 @@ impl Component for App {
     fn rendered(&mut self, _ctx: &Context<Self>, _first: bool) {
         let session = &self.session;
         let active = session.active_run();
-        self.live_status.current = session.spoken_status();
+        self.live_status.current = self.spoken_status();
         self.main_button = session.main_button();
         let title = session.document_title();
         if document().title() != title {
