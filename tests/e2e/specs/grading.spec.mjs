@@ -78,6 +78,13 @@ async function expectNativeVerdicts(page, taskId, names) {
     await expect(page.getByTestId("check-results")).toHaveCount(0);
     await expectText(page.getByTestId("notice"), "File opened");
     expect(await checkProgram(page), name).toBe(native.solved ? "passed" : native.result);
+    // The page gives the reason only once if the program cannot be parsed.
+    const syntaxFailure = page.locator(".syntax-failure").getByTestId("check-detail");
+    if (await syntaxFailure.isVisible()) {
+      await expect(syntaxFailure, name).toHaveText(native.explanation.replaceAll("`", ""));
+      expect(native.score, name).toBe(0);
+      continue;
+    }
     const checks = await page
       .getByTestId("check")
       .evaluateAll((rows) =>
