@@ -13,7 +13,7 @@ use crate::ClusterView;
 use crate::outcome::doubt::{current_doubt, latest_key};
 use crate::outcome::{RequestOutcome, RequestProgress};
 
-/// A prediction from the diagnosis.
+/// A suggestion or prediction for the user, derived from the probe's diagnosis.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Advice {
     /// `remedy` gets this pending write committed.
@@ -53,7 +53,8 @@ pub enum Tolerance {
     Critical(NodeSet),
 }
 
-/// Returns the advice, if there is any. Advice about a reported write is preferred while that write is pending.
+/// Returns the advice, or `None` if there is none or `cluster` has no diagnosis. A repair that gets a pending
+/// write committed is preferred to any other advice.
 pub(crate) fn advice(
     run: &Run,
     cluster: &ClusterView,
@@ -118,8 +119,8 @@ pub(crate) fn advice(
     availability(run, cluster, diagnosis)
 }
 
-/// Returns `remedy` without the repairs that cannot be relied on, or `None` if nothing is left. Across a link
-/// that stays cut, a candidate can depose the leader that a repair relies on.
+/// Returns `remedy` without its unreliable repairs, or `None` if none is left. While links are cut and a node
+/// is a candidate, only healing the links is reliable, since the candidate could depose the leader.
 fn reliable_remedy(cluster: &ClusterView, remedy: Remedy) -> Option<Remedy> {
     let mut roles = cluster.nodes.iter().map(|node| node.view.kind);
     match remedy {

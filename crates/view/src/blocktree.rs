@@ -13,7 +13,8 @@ use crate::Side;
 pub const ANIMATION_DURATION: Micros = Micros::from_millis(24);
 /// The number of block heights shown, counted down from the highest.
 const VISIBLE_HEIGHTS: u32 = 24;
-/// The number of blocks shown of a chain that has fallen further behind in a partition.
+/// During a partition, this many blocks at the end of each node's chain stay visible, however far the chain
+/// is below the highest block.
 pub const MIN_VISIBLE_CHAIN: u32 = 3;
 
 /// The recent blocks of a blockchain run, including forks.

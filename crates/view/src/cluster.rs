@@ -38,10 +38,11 @@ use crate::{
 /// How long the cross that marks a lost message stays visible.
 const LOSS_FADE_DURATION: Micros = Micros::from_millis(60);
 
-/// Limits a search of the messages, so that the cost of an attempt does not grow with its age.
+/// The most messages that one search of the trace examines, so that its cost does not grow with the run.
 pub(crate) const MAX_MESSAGES_SEARCHED: usize = 2_048;
 
-/// Returns the cluster at the cursor. Only the number of reachable nodes decides whether a request is stuck.
+/// Returns the display state of the cluster at the cursor, without a probe's diagnosis. Whether a request is
+/// stuck is then decided only by counting the reachable nodes.
 pub fn cluster_view(run: &Run) -> ClusterView {
     diagnosed_cluster_view(run, None)
 }
@@ -129,7 +130,8 @@ pub fn cluster_view_showing(
     }
 }
 
-/// Returns only the spotlight of [`cluster_view`].
+/// Returns the spotlight that `cluster_view_showing` would have for `choice` without a diagnosis, but does
+/// not build the rest of the `ClusterView`.
 pub(crate) fn spotlight_at_cursor(run: &Run, choice: UserChoice) -> Spotlight {
     let requests: Vec<_> = run.recent_requests().collect();
     let faults = run.cursor().world.network.faults();
@@ -179,7 +181,8 @@ fn client_details(run: &Run) -> Vec<ClientDetail> {
         .collect()
 }
 
-/// Returns whether the run is a prepared one in which the client never acts, and the user has not acted either.
+/// Returns whether no action in a prepared run's schedule involves the client, and the user has not acted
+/// either. Always `false` under generated load.
 pub(crate) fn is_unused(run: &Run, id: ClientId) -> bool {
     let scenario = run.initial_scenario();
     let is_prepared = !scenario.schedule.is_empty() && scenario.clients.request_interval.is_none();
@@ -435,7 +438,8 @@ pub(crate) fn first_message_of(run: &Run, step: u64) -> u32 {
     event.map_or(end, |event| event.first_message.min(end))
 }
 
-/// Returns the first messages that were sent from `step` on and before the cursor, in order.
+/// Returns the messages sent from `step` up to the cursor, oldest first. It stops after
+/// `MAX_MESSAGES_SEARCHED` of them.
 pub(crate) fn messages_since(run: &Run, step: u64) -> impl Iterator<Item = &RecordedMessage> {
     let numbers = first_message_of(run, step)..run.cursor().world.messages_sent();
     let numbers = numbers.take(MAX_MESSAGES_SEARCHED);

@@ -34,7 +34,7 @@ enum SizedQuorum {
     Second,
 }
 
-/// A numeric parameter that can be changed in the top bar.
+/// A numeric parameter with − and + buttons in the top bar.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct SizeStepper {
     /// The id of the parameter.
@@ -54,8 +54,8 @@ pub struct ClusterSizes {
     pub steppers: Vec<SizeStepper>,
     /// The number of nodes, if it follows from another parameter, as in N = 3f + 1.
     pub derived_nodes: Option<usize>,
-    /// The present quorum sizes, if the protocol has quorums but no stepper for them. Data
-    /// centers have none, since their sizes differ between reads and writes.
+    /// The current quorum sizes, if the protocol has quorums but no stepper sets them. Empty if there are
+    /// data centers, since the sizes then differ between reads and writes.
     pub derived_quorums: Vec<QuorumSize>,
     /// The id of the preset that is running, if the protocol menu offers it.
     pub preset: Option<&'static str>,

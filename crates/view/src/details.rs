@@ -19,7 +19,7 @@ pub fn node_state(run: &Run, id: NodeId) -> Option<NodeState> {
     Some(NodeState::new(run.protocol(), id, &snapshot))
 }
 
-/// Returns the explanation and the fields of a message, if it is retained.
+/// Returns the explanation and the fields of a message, or `None` if the trace no longer has it.
 pub fn message_contents(run: &Run, id: MessageId) -> Option<MessageContents> {
     let message = run.trace().message(id.0)?;
     let request = request_of_empty_response(run, message);

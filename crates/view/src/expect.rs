@@ -169,8 +169,8 @@ pub fn check_assertions(run: &Run, assertions: &Assertions) -> Vec<LocalizedMsg>
     failures
 }
 
-/// Returns an error for each property in `assertions` that the run's protocol does not have. Where
-/// assertions are meant to fail, such a name would otherwise pass for the intended failure.
+/// Returns an error for each property in `assertions` that the run's protocol does not have. Where assertions
+/// are expected to fail, a misspelled name could otherwise be mistaken for the expected failure.
 pub fn unknown_properties(run: &Run, assertions: &Assertions) -> Vec<LocalizedMsg> {
     let properties = run.properties();
     let is_known = |id: &str| properties.iter().any(|it| it.property.id.as_str() == id);

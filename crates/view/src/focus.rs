@@ -1,4 +1,4 @@
-//! Finds the node that drives the cluster at the cursor, and the phase that it is in.
+//! Finds the current collector or leader, and the protocol phases that are in progress at the cursor.
 
 use crate::phases::PhaseChartState;
 use crate::snapshot::{ClusterSnapshot, Payload};
@@ -62,8 +62,8 @@ fn voting_phases(
     PhaseChartState::from_active(first..=last)
 }
 
-/// Marks the phases of the messages in flight. Once the last request has succeeded, all other
-/// phases are completed.
+/// Returns the state of the phase chart while no node collects votes. The phases of the messages in flight
+/// are active. If the last request has succeeded and none is pending, all other phases are completed.
 fn phases_between_votes(run: &Run, cluster: &ClusterSnapshot<'_, DynProtocol>) -> PhaseChartState {
     let phases = run.protocol().info().phases;
     let active = PhaseChartState::from_messages(run.protocol(), &phases, cluster);

@@ -18,7 +18,8 @@ use crate::outcome::Milestone;
 use crate::timeline::timeline_marker;
 use crate::{Arrow, DeliveryStatus, EventKind, EventSummary, MessageDetail, Timeline};
 
-/// Returns the event with this zero-based step number on the current branch, if it is retained.
+/// Returns the event with this zero-based step number on the current branch, if the trace has it. A long run
+/// discards its oldest events.
 pub fn retained_event(run: &Run, step: u64) -> Option<EventSummary> {
     let is_retained = run.trace().event(step).is_some();
     is_retained.then(|| event_summary(run, step))
@@ -110,7 +111,7 @@ fn ends_request(run: &Run, step: u64) -> bool {
         .any(|marker| matches!(marker.event, MarkerEvent::Completed(_)))
 }
 
-/// Returns the details of a message as of the cursor, if it is retained.
+/// Returns the details of a message as of the cursor, or `None` if the trace no longer has it.
 pub fn message_detail(run: &Run, id: MessageId) -> Option<MessageDetail> {
     let message = run.trace().message(id.0)?;
     Some(MessageDetail {
@@ -196,7 +197,8 @@ pub fn condensed_timeline(run: &Run, from: Micros, to: Micros) -> Timeline {
     })
 }
 
-/// Filters the markers before describing them, because a busy run has tens of thousands.
+/// Returns the timeline for `from..=to` with only the markers that `keep` accepts. They are filtered before
+/// they are described, because a busy run has tens of thousands.
 fn filtered_timeline(
     run: &Run,
     from: Micros,

@@ -21,23 +21,23 @@ pub enum Layer {
     MessageNames,
     /// Periodic messages in flight.
     Heartbeats,
-    /// The counts beside the ring or the logs with the colors that they give their voters, and the cards
-    /// that describe the state of the cluster after a fault.
+    /// The counts beside the ring or the logs, the colors that they give their voters, and the cards that
+    /// describe the state of the cluster after a fault.
     Counts,
-    /// The seats and the words of those counts, and those cards. The band of a completed quorum stays, and
-    /// gets a caption instead.
+    /// A part of `Counts`: the seats and text of the counts, and the cards. Without it, the band of a
+    /// completed quorum is still drawn, and gets a caption.
     Seats,
     /// The table of the values that each node has received in a Byzantine run.
     ReceivedValues,
     /// The top bar's warning, the status line of a violated property, and the mark on a log entry
     /// whose slot was committed with another entry.
     Properties,
-    /// The row of requests and the advice, below the status lines.
+    /// The row of requests, the remarks and the advice, which are below the status lines.
     Advice,
     /// All of the status, and the remark beside the logs. Screen readers still announce the status.
     Status,
-    /// The chain of steps beside a flowchart. Files cannot name this layer. They choose the steps
-    /// as a panel instead.
+    /// The list of protocol phases beside a flowchart. Files cannot name this layer. They show or hide the
+    /// list as a panel instead.
     #[serde(skip)]
     Steps,
 }
@@ -54,7 +54,7 @@ impl Layers {
         self.with(layer) == self
     }
 
-    /// Returns whether a layer is *held back*: hidden only until a question is answered. The layout
+    /// Returns whether a layer is *held back*: hidden only until a quiz question is answered. The layout
     /// reserves space for such a layer, so that nothing moves when it appears.
     pub fn holds_back(self, layer: Layer) -> bool {
         self.held_back & 1 << layer as u16 != 0
@@ -75,8 +75,7 @@ impl Layers {
         }
     }
 
-    /// Hides `layer` until the question is answered. A layer that is already hidden for good stays
-    /// so.
+    /// Hides `layer` until a quiz question is answered. A layer that is already hidden permanently stays so.
     #[must_use]
     pub fn holding_back(mut self, layer: Layer) -> Layers {
         self.held_back |= 1 << layer as u16 & !self.all;

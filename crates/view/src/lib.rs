@@ -104,7 +104,7 @@ pub struct InFlightMessage {
     pub queued: bool,
     /// Whether the message is routine traffic, such as a heartbeat.
     pub background: bool,
-    /// What its arrival is going to change about its receiver.
+    /// How the message will change its receiver when it arrives, according to the run's forecast.
     pub effect: Option<Effect>,
 }
 
@@ -115,7 +115,8 @@ pub struct MessageDetail {
     pub key: MessageKey,
     pub view: MessageViewModel,
     pub sent_at: Micros,
-    /// The scheduled arrival time, which a message that waits in manual mode does not have.
+    /// The scheduled arrival time, or `None` while the message waits for the user to deliver it in manual
+    /// mode.
     pub due: Option<Micros>,
     pub status: DeliveryStatus,
     /// The event that sent the message.
@@ -156,7 +157,8 @@ pub struct NodeDetail {
     pub labels: NodeLabels,
     /// The most promising of the node's open tallies.
     pub tally: Option<TallyView>,
-    /// The name and due time of each pending timer. See [`ClusterView::manual_since`].
+    /// The name and due time of each pending timer. In manual mode, the time that is left is measured from
+    /// [`ClusterView::manual_since`].
     pub timers: Vec<(LocalizedMsg, Micros)>,
     /// How much slower (positive) or faster (negative) the node's clock runs, in thousandths.
     pub skew_permille: i16,
@@ -205,7 +207,7 @@ pub struct ClientDetail {
     pub position: Option<NodeId>,
     /// The running nodes to which the client can send a request.
     pub reachable: NodeSet,
-    /// Whether the run is a prepared one in which the client never acts, and the user has not acted either.
+    /// Whether no action in a prepared run's schedule involves the client, and the user has not acted either.
     pub is_unused: bool,
 }
 
@@ -236,7 +238,7 @@ pub struct ClusterView {
     /// The sides of a partition in the order of their lowest nodes, or else one side.
     pub sides: Vec<Side>,
     pub spotlight: Spotlight,
-    /// The attempts of the spotlight, followed by those that only its pair has.
+    /// A count for each attempt in the spotlight, followed by one for any attempt that is only in its pair.
     pub counts: Vec<count::Count>,
     /// One row per honest node. Empty if no node is Byzantine.
     pub received_values: Vec<ReceivedValues>,
@@ -277,7 +279,7 @@ pub struct ClusterView {
     pub commit_mark: Option<TextKey>,
     /// Whether election timers are shown even while they are far from expiring.
     pub shows_election_timers: bool,
-    /// What the stage leaves out. The data is still here, for the inspector.
+    /// The layers that the stage does not draw. Their data is still in this struct, for the inspector.
     pub hidden_layers: Layers,
 }
 
@@ -286,14 +288,15 @@ impl ClusterView {
         !self.hidden_layers.contains(layer)
     }
 
-    /// Returns whether the counts beside a ring or the logs are shown in full, or will be after the answer.
+    /// Returns whether the layout must reserve room for the counts and their seats, because they are shown or
+    /// are hidden only until a quiz question is answered.
     pub fn needs_room_for_counts(&self) -> bool {
         let is_due = |layer| self.shows(layer) || self.hidden_layers.holds_back(layer);
         is_due(Layer::Counts) && is_due(Layer::Seats)
     }
 
-    /// Returns the node beside which a client stands: the one that it contacts first, unless a partition has
-    /// separated them.
+    /// Returns the node beside which a client is drawn: its `default_node`, or another node on the client's
+    /// side if a partition has separated the two.
     pub fn home_of(&self, client: &ClientDetail) -> NodeId {
         let side = self.sides.iter().find(|it| it.clients.contains(&client.id));
         let Some(side) = side else {
@@ -310,8 +313,8 @@ impl ClusterView {
         self.nodes.iter().any(|node| node.view.log.is_some())
     }
 
-    /// Returns `true` if the cluster has queues, shards or data centers, which only the ring shows, or a
-    /// grid, for which a flowchart has little room.
+    /// Returns `true` if the ring is the only suitable layout. Only it shows load tests, shards and data
+    /// centers, and a flowchart has little room for grid quorums.
     pub fn needs_ring(&self) -> bool {
         self.load.is_some()
             || self.shards.is_some()
@@ -330,8 +333,8 @@ impl ClusterView {
         LayoutName::ALL.into_iter().filter(applies).collect()
     }
 
-    /// Returns the layout that follows `layout` in the cycle of those that apply. One that does not
-    /// apply is shown as the ring.
+    /// Returns the layout after `layout` among those that apply, wrapping around at the end. A `layout` that
+    /// does not apply counts as the ring. If only the ring applies, returns `layout` unchanged.
     pub fn next_layout(&self, layout: LayoutName) -> LayoutName {
         match &self.layouts()[..] {
             [_] => layout,
@@ -342,7 +345,8 @@ impl ClusterView {
         }
     }
 
-    /// Returns the node on whose side of a new partition each client stays.
+    /// Returns, for each client, the node on whose side it stays in a new partition: its `position` if it has
+    /// one, or else its `default_node`.
     pub fn default_nodes(&self) -> Vec<NodeId> {
         self.clients
             .iter()
@@ -392,7 +396,8 @@ pub struct Arrow {
     pub from: Endpoint,
     pub to: Endpoint,
     pub sent_at: Micros,
-    /// When the message arrived, was lost, or is due. That may be [never](quorate_sim::manual::NEVER).
+    /// When the message arrived, was lost, or is due. It is [`NEVER`](quorate_sim::manual::NEVER) while the
+    /// message waits for the user in manual mode.
     pub end: Micros,
     /// The fraction of the path covered; less than 1 if the message was lost in transit.
     pub progress: f32,

@@ -16,8 +16,8 @@ const OVERFLOW_DURATION: Micros = Micros::from_millis(200);
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct LoadView {
-    /// Requests per second during the last simulated second, or zero while every client is held up.
-    /// `None` at the start of the run.
+    /// Requests per second during the last simulated second, or zero while every client is stalled. `None` at
+    /// the start of the run.
     pub rate: Option<u32>,
     /// The rate that would saturate the busiest node, judging by the whole run, but at least `rate`.
     pub capacity: Option<u32>,

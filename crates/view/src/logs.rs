@@ -34,11 +34,11 @@ pub struct LogFacts {
     /// The last slot that a leader knows to be stored on a quorum, but may not commit yet because
     /// the entry is from an earlier term, as in Figure 8 of the Raft paper.
     pub held_back: Option<Slot>,
-    /// The nodes that have entries, but have known of no commit since they restarted.
+    /// The nodes that have restarted, and now have log entries but a commit index of zero.
     pub restarted: NodeSet,
     /// The old and the new voters, while a change of membership needs both.
     changing_voters: Option<[NodeSet; 2]>,
-    /// The entries that hold the `retries`.
+    /// The node, slot and request of each log entry that holds one of the `retries`.
     retried_entries: Vec<(NodeId, Slot, RequestId)>,
     /// The entry that was decided in each displayed slot. It comes from the monitor, so it is known
     /// even after a crash has erased the nodes' commit indexes.
@@ -165,7 +165,8 @@ impl LogFacts {
         }
     }
 
-    /// Says whether a node is an old voter, a new one or both, during a change of membership.
+    /// Returns a label that says whether a node is an old voter, a new one or both. Returns `None` if it is
+    /// neither, or if no membership change is in progress.
     pub fn place_in_change(&self, node: NodeId) -> Option<Wordings> {
         let wordings = match self.changing_voters?.map(|voters| voters.contains(node)) {
             [true, true] => [msg!("logs.voter.both"), msg!("logs.voter.both.short")],
@@ -176,7 +177,7 @@ impl LogFacts {
         Some(wordings.into())
     }
 
-    /// Returns the request in a node's entry, if its client has sent it again.
+    /// Returns the request in a node's log entry at `slot`, if that request is one of the `retries`.
     pub fn retry_in(&self, node: NodeId, slot: Slot) -> Option<RequestId> {
         let mut entries = self.retried_entries.iter();
         let found = entries.find(|entry| (entry.0, entry.1) == (node, slot));

@@ -30,7 +30,7 @@ impl ManualView {
         })
     }
 
-    /// Returns the newest message that can be delivered on each link from and to `node`, newest first.
+    /// Returns the newest deliverable message on each link that starts or ends at `node`, newest first.
     pub fn conversation(&self, node: NodeId) -> Vec<(MessageKey, &MessageViewModel)> {
         let mut newest: Vec<(MessageKey, &MessageViewModel)> = Vec::new();
         for broadcast in &self.waiting {
@@ -53,7 +53,7 @@ impl ManualView {
     }
 }
 
-/// The waiting messages with one label that a node has sent at one time, to different receivers.
+/// Waiting messages with the same label that one sender has sent at the same time, to different receivers.
 #[derive(Clone, PartialEq, Debug)]
 pub struct WaitingBroadcast {
     pub from: Endpoint,
@@ -173,7 +173,8 @@ pub fn paused_timers(run: &Run) -> Vec<PausedTimer> {
     of_nodes.chain(of_clients).collect()
 }
 
-/// Returns the timers of a node that can expire next, followed by those of its twins if it is Byzantine.
+/// Returns the timers of a node that the user can fire now. A Byzantine node is simulated as several copies,
+/// and the timers of all of them are included.
 fn timers_of(run: &Run, node: NodeId) -> impl Iterator<Item = PausedTimer> {
     let world = &run.cursor().world;
     let sim_node = &world.nodes[node.index()];

@@ -26,16 +26,16 @@ pub struct NodeLabels {
     /// The role that the node believes it has.
     pub role: LocalizedMsg,
     pub term: Option<LocalizedMsg>,
-    /// Present if the protocol's nodes are acceptors.
+    /// What the node has promised and accepted, if the protocol's nodes are acceptors, as in Paxos.
     pub acceptor: Option<AcceptorState>,
     /// Whom the node has voted for, while that election is open or on the stage. The longest wording
     /// comes first.
     pub vote: Vec<LocalizedMsg>,
     /// The value that the node has applied, preferably for the key of the latest request.
     pub value: Option<LocalizedMsg>,
-    /// The write of `value`.
+    /// The write command that `value` is the label of.
     pub applied: Option<Command>,
-    /// The color of that value, if the node is an acceptor that has learned it for good.
+    /// The color of `value`, if the node is an acceptor and has learned that the value is chosen.
     pub learned: Option<Hue>,
     /// The node has learned that `value` is decided, and no other value was decided in its place.
     pub is_decided: bool,
@@ -161,7 +161,8 @@ impl NodeLabeler<'_> {
         has_decisions && !self.conflicts().any(|both| both.contains(&write))
     }
 
-    /// Of two values that were decided for one slot, the second is the rival.
+    /// Returns the color of a decided write: `Rival` if it was the second of two values decided for one slot,
+    /// and otherwise `Committed`.
     fn decided_hue(&self, write: Command) -> Hue {
         if self
             .conflicts()
@@ -224,7 +225,7 @@ impl NodeLabeler<'_> {
         Some(vec![long, msg!("stage.voted_for", node = candidate)])
     }
 
-    /// Returns the write of which the node does not know the result.
+    /// Returns the write that the node has stored without knowing its outcome, as a command and as a label.
     fn stored_write(
         &self,
         node: NodeId,

@@ -1,7 +1,7 @@
-//! Decides how a node looks beside the counts on show: its fill, and the remark that explains it.
+//! Decides how a node looks, given the counts that are shown: its fill, and the remark that explains it.
 //!
-//! Every layout and every export calls [`ClusterView::node_look`], so one instant looks the same in all. The logs
-//! leave the colors to their cells.
+//! Every layout and every export calls [`ClusterView::node_look`], so one instant looks the same in all of
+//! them. The logs layout shows the colors in its cells instead.
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
@@ -20,11 +20,11 @@ use crate::{ClusterView, Layer, LossReason, NodeDetail, Standing};
 #[derive(Clone, PartialEq, Debug)]
 pub struct NodeLook {
     pub fill: NodeFill,
-    /// The colors of both counts of the pair, if the node is in both.
+    /// The two colors of the node's outline, if its vote is in both counts of the pair.
     pub split_rim: Option<[Hue; 2]>,
-    /// The node's part in the counts, such as "voted late". Empty if the fill says it all.
+    /// A note on the node's vote, such as "voted late". Empty if the fill needs no explanation.
     pub remark: Wordings,
-    /// The remark only says that a committed value has replaced the node's.
+    /// Whether `remark` only says that the node's value is older than a committed one.
     pub is_behind: bool,
 }
 
@@ -38,13 +38,13 @@ pub enum NodeFill {
     Saturated,
     /// The node is Byzantine, and its vote has helped to commit one of two values in a slot.
     Equivocator,
-    /// The node's vote is in a count, and it has no outcome left to learn.
+    /// The node's vote is in a count. If the count is for a write, the node has also applied that write.
     Counted(Hue),
     /// The node's reply to a read is counted, but another reply has a newer value.
     Outdated(Hue),
     /// The node holds a value whose outcome it has yet to learn.
     Undecided,
-    /// The same for the later of two values that compete for one slot.
+    /// Like `Undecided`, but for the later of two values that compete for one slot.
     UndecidedRival,
     /// The node has a count's value, has voted for it or has learned a chosen value, but was not counted.
     Uncounted(Hue),
@@ -99,7 +99,8 @@ impl ClusterView {
         }
     }
 
-    /// Returns whether the stage shows a repaired cluster, in which the node still has an older value.
+    /// Returns whether the stage shows that the cluster has been repaired, while the node still has an old
+    /// value.
     fn is_catching_up(&self, node: &NodeDetail) -> bool {
         let mut conditions = self
             .spotlight
@@ -136,7 +137,7 @@ impl Count {
     }
 }
 
-/// One node's part in one count.
+/// Decides how one count affects the fill and the remark of one node.
 struct Part<'a> {
     cluster: &'a ClusterView,
     node: &'a NodeDetail,
@@ -221,7 +222,8 @@ impl<'a> Part<'a> {
         })
     }
 
-    /// A node that `is_in_earlier_quorum` does not say "not asked", which would seem to be about that quorum.
+    /// Returns the note on the node's vote, such as "voted late". "Not asked" is omitted if the node
+    /// `is_in_earlier_quorum`, because it would seem to be about that quorum.
     fn remark(&self, fill: NodeFill, is_in_earlier_quorum: bool) -> Option<Wordings> {
         let (count, id) = (self.count, self.node.id);
         let attempt = &count.attempt;
@@ -288,7 +290,8 @@ impl<'a> Part<'a> {
         }
     }
 
-    /// The primary of PBFT sends no prepare, and its pre-prepare is counted instead.
+    /// Returns whether the node is the leader in a count of prepares. The primary of PBFT sends no prepare,
+    /// so its pre-prepare is counted instead.
     fn is_pre_prepare(&self) -> bool {
         let is_prepare = matches!(
             self.count.attempt.tally.subject,
@@ -300,13 +303,14 @@ impl<'a> Part<'a> {
         is_prepare && self.node.view.kind == RoleKind::Leader
     }
 
-    /// Where every node counts, a vote for another value is not a refusal.
+    /// Returns whether the node's no vote is really a vote for another value. That happens only in protocols
+    /// in which every node counts votes.
     fn is_for_other_value(&self) -> bool {
         let reply = self.count.attempt.tally.reply_of(self.node.id);
         self.cluster.vocabulary.names_collector && reply.is_none()
     }
 
-    /// Returns whether the collector has not reached the node, and still cannot.
+    /// Returns whether the collector's message to the node was lost, and that link is still cut.
     fn is_unreached(&self) -> bool {
         let (collector, id) = (self.count.attempt.tally.collector, self.node.id);
         self.count.traffic.exchange(id).ask == Passage::Lost
@@ -315,7 +319,8 @@ impl<'a> Part<'a> {
 }
 
 impl Count {
-    /// Names the fault that kept the collector's question from a node, if that fault has been repaired.
+    /// Returns a label such as "was down" for the fault that lost the collector's message to a node. Returns
+    /// `None` unless there was such a fault and it is over.
     pub(crate) fn repaired_fault(
         &self,
         node: &NodeDetail,
@@ -335,7 +340,7 @@ impl Count {
     }
 }
 
-/// Returns whether the answers are votes in the everyday sense.
+/// Returns whether the answers in such a tally are called "votes", as in an election, rather than "replies".
 pub(crate) fn is_ballot(subject: Subject) -> bool {
     matches!(
         subject,

@@ -28,7 +28,8 @@ pub fn protocol_choices(ids: impl Iterator<Item = &'static str>) -> Vec<Protocol
     choices
 }
 
-/// Returns the id of the offered preset that describes a run, whatever its sizes are.
+/// Returns the id of the menu preset that matches a run's parameters. If a preset sets the protocol's mode
+/// parameter, only the mode is compared.
 pub(crate) fn running_preset(info: &ProtocolInfo) -> Option<&'static str> {
     let is_set = |id: &str, value: &str| {
         let mut params = info.params.iter();
@@ -74,7 +75,8 @@ impl ProtocolChoice {
         }
     }
 
-    /// Returns the preset, unless it has the mode of the protocol's own sandbox.
+    /// Returns the preset, or `None` if there is none or it selects the same mode as the protocol's default
+    /// sandbox.
     pub fn other_preset(self) -> Option<&'static ProtocolPreset> {
         let sandbox_mode = mode_in(self.protocol.sandbox_params);
         self.preset
@@ -89,7 +91,7 @@ impl ProtocolChoice {
         }
     }
 
-    /// Returns whether this choice describes a run of `protocol` with the offered `preset`.
+    /// Returns whether this is the menu entry for the protocol and the preset with these ids.
     pub fn matches(self, protocol: &str, preset: Option<&str>) -> bool {
         self.protocol.id == protocol && self.preset.map(|own| own.id) == preset
     }

@@ -1,7 +1,7 @@
 //! The rules that a node checks in a step.
 //!
-//! The trace does not store rules. These methods simulate a copy of the world up to the step, and
-//! execute that step with recording turned on, so they work for past and future steps alike. See
+//! The trace does not store rules. These functions simulate a copy of the world up to the step, and execute
+//! that step with recording turned on, so they work for past and future steps alike. See
 //! [`quorate_protocol_api::rules`] for rules, decision points and overrides.
 
 use crate::contents::MessageContents;
@@ -27,7 +27,7 @@ pub struct StepRules {
     pub step: u64,
     pub at: Micros,
     pub node: NodeId,
-    /// Names the node and its input.
+    /// A description of the node and of the message, timer or command that it handles.
     pub handler: LocalizedMsg,
     /// Text key of what this kind of message is for.
     pub explanation: Option<TextKey>,

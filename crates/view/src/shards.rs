@@ -15,7 +15,7 @@ use crate::Side;
 pub struct ShardView {
     /// The keys of each node.
     pub nodes: Vec<Vec<HeldKey>>,
-    /// For each side of a partition, what it can reach of each key.
+    /// For each side of a partition and each key, which replicas the side can reach.
     pub sides: Vec<Vec<KeyReach>>,
 }
 
@@ -74,7 +74,7 @@ impl ShardView {
         replicas.map(|(node, _)| node).collect()
     }
 
-    /// Returns what the best side can reach of each key.
+    /// Returns, for each key, the `KeyReach` of the side that reaches the most of its replicas.
     pub fn best_reaches(&self) -> impl Iterator<Item = KeyReach> {
         (0..usize::from(Key::COUNT)).filter_map(|index| {
             let reaches = self.sides.iter().map(|side| side[index]);

@@ -7,7 +7,8 @@ use quorate_run::Run;
 use crate::LinkFault;
 use crate::cluster::default_node;
 
-/// Nodes that no message from another side can reach, with the clients that reach only them.
+/// One side of a partition: nodes that cannot exchange messages with the other sides, and the clients that
+/// reach only these nodes.
 ///
 /// Unlike a connected component, a side is not split by one-way cuts. A client or an external
 /// service that reaches several sides belongs to none of them.
@@ -85,7 +86,8 @@ fn reached_groups(groups: &[NodeSet], neighbors: NodeSet) -> Vec<NodeSet> {
 /// The links that work in at least one direction.
 struct Links {
     nodes: NodeSet,
-    /// For each node and then each client, the nodes that it cannot send to and cannot hear.
+    /// For each node and then each client: the nodes that it cannot send to, and those that it cannot receive
+    /// from.
     cuts: Vec<(NodeSet, NodeSet)>,
 }
 

@@ -1,4 +1,5 @@
-//! The caption of a *band*, the tinted area around a quorum on the ring, if no count stands beside it.
+//! The caption of a *band*, the tinted area around a quorum on the ring. It is used if no count is drawn
+//! there.
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;

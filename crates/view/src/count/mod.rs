@@ -31,10 +31,10 @@ pub use seats::{Seat, SeatRow, SeatState};
 pub use traffic::Passage;
 use traffic::VoteTraffic;
 
-/// A node's vote, as far as it has come.
+/// The status of one node's vote in a count.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Vote {
-    /// No vote has been called.
+    /// No node has asked for votes yet.
     NotCalled,
     /// The collector has not counted a vote of this node, which may still be on its way.
     Missing,
@@ -58,9 +58,9 @@ pub struct Count {
     /// Whether the count is only there to explain the other count of the pair, as the last write explains
     /// a read.
     pub is_background: bool,
-    /// Whether other nodes count votes for the same slot, so that the count has to say whose it is.
+    /// Whether the count's text names its collector, because other nodes count votes for the same slot.
     names_collector: bool,
-    /// Whether a later count on the same side has taken over the colors of the nodes.
+    /// Whether the count has ended, and the nodes now take their colors from a later count on the same side.
     pub(crate) is_superseded: bool,
     /// The time at which the last vote was counted, or the count last changed in another way.
     pub(crate) changed_at: Micros,
@@ -114,7 +114,8 @@ impl Hue {
     }
 }
 
-/// Returns the attempts of the spotlight, followed by those that only its pair has.
+/// Returns a count for each attempt in the spotlight, followed by one for any attempt that is only in its
+/// pair.
 pub(crate) fn counts(
     run: &Run,
     spotlight: &Spotlight,
@@ -171,8 +172,8 @@ fn supersedes(later: &Attempt, earlier: &Attempt) -> bool {
 }
 
 impl Count {
-    /// Returns what has become of a node's vote. The tally decides whether it counts, and the messages only
-    /// explain a vote that is not in the tally.
+    /// Returns a node's vote. A vote in the tally is `Yes` or `No`. Otherwise, the node's answer in the trace
+    /// decides between `Late`, `No` and `Lost`. An answer that is unsent or still in flight is `Missing`.
     pub fn vote(&self, node: NodeId) -> Vote {
         let (attempt, exchange) = (&self.attempt, self.traffic.exchange(node));
         let is_late = attempt.is_settled_by_votes() && !attempt.has_decided_alone();
@@ -210,14 +211,14 @@ impl Count {
             || tally.yes.union(tally.no).contains(node)
     }
 
-    /// Returns the nodes of the quorum, if the count has completed one that still stands.
+    /// Returns the nodes of the quorum, if the count has completed one and `is_current`.
     pub fn quorum(&self) -> Option<NodeSet> {
         let attempt = &self.attempt;
         (attempt.is_won() && self.is_current()).then(|| attempt.tally.counted_voters())
     }
 
-    /// Returns the color with which the count takes part in `pair`. For example, a proposer already counts
-    /// acceptances, but its promises are what is paired, so their color applies.
+    /// Returns the color of the phase of this count that is in `pair`. For example, if a Paxos proposer now
+    /// counts acceptances but its promises are paired, this is the color of the promises.
     pub fn pair_hue(&self, pair: &QuorumPair) -> Hue {
         let index = self.pair_index;
         let attempt = index.map_or(&self.attempt, |index| &pair.counts[index]);
@@ -261,8 +262,9 @@ impl Count {
 }
 
 impl ClusterView {
-    /// Returns the counts that belong beside the nodes of a ring or of the logs, with their indices in
-    /// [`ClusterView::counts`]. The first count of every side comes before the second of any.
+    /// Returns the counts to draw in the ring and logs layouts, with their indices in
+    /// [`ClusterView::counts`]. Lost writes come first. Otherwise, every side's first count precedes any
+    /// side's second.
     pub fn counts_beside_nodes(&self) -> Vec<(usize, &Count)> {
         if !self.shows(Layer::Counts) || self.load.is_some() {
             return Vec::new();

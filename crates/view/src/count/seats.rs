@@ -17,7 +17,7 @@ use crate::outcome::Attempt;
 pub struct SeatRow {
     /// The row's name if the count has two rows, as for the old and the new voters of a joint quorum.
     pub name: Option<TextKey>,
-    /// The votes in one of two rows, such as "Promise: 2 of 3".
+    /// The row's number of votes as text, such as "Promise: 2 of 3". `None` if the count has only one row.
     pub votes: Option<LocalizedMsg>,
     pub seats: Vec<Seat>,
     pub hue: Hue,
@@ -33,7 +33,8 @@ pub struct Seat {
     /// The number of votes that the voter has.
     pub weight: u8,
     pub state: SeatState,
-    /// Whether the seat belongs to its voter even while it is empty, since it matters which nodes vote.
+    /// Whether the seat belongs to its voter even while it is empty. That is so if quorums are specific sets
+    /// of nodes rather than a number of votes.
     pub is_reserved: bool,
 }
 

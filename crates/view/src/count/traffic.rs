@@ -1,5 +1,6 @@
 //! Finds the messages of an attempt in the trace, so that the stage can show why a vote is missing. For
-//! example, the question to node 3 was lost, whereas the answer of node 4 is still in flight.
+//! example, the collector's *question* (its request for a vote) to node 3 was lost, while the *answer* of
+//! node 4 is still in flight.
 //!
 //! This only explains where messages went. Whether a vote counts is for the tally to say.
 
@@ -26,7 +27,7 @@ use crate::{DeliveryStatus, LossReason};
 const MAX_LATEST_MESSAGES_SEARCHED: u32 = 512;
 const MAX_RECORDS_SEARCHED: usize = 512;
 
-/// How far a message has come on one *edge*, such as that from the collector to a voter.
+/// The delivery status of the message on one arrow of the stage, such as that from the collector to a voter.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Passage {
     #[default]
@@ -46,13 +47,14 @@ pub(crate) struct VoteTraffic {
     pub started_at: Micros,
     /// The earlier phases of the same request, oldest first, such as the promises before the acceptances.
     pub earlier_rounds: Vec<Tally>,
-    /// Whether an earlier attempt for the same request has met with refusals.
+    /// Whether voters have refused an earlier attempt for the same request.
     pub is_second_attempt: bool,
     /// The label of the last of those refusals.
     pub refusal: Option<LocalizedMsg>,
     /// The label of the message that asks for votes.
     pub question: Option<LocalizedMsg>,
-    /// The nodes that have nothing in the slot of the count, whatever value an earlier write has left them.
+    /// The voters that store nothing in the count's slot. They may still hold an equal value from an earlier
+    /// write.
     pub without_entry: NodeSet,
     /// The labels of the voters' answers: one if all are the same, and otherwise two of them.
     pub answers: Vec<LocalizedMsg>,
@@ -258,8 +260,8 @@ impl Exchange {
         }
     }
 
-    /// Returns what the node sent back in the step in which it received `ask`. A refusal holds only until
-    /// the node answers again.
+    /// Returns what the node sent back in the step in which it received `ask`. Returns `None` if a yes from
+    /// the node has already arrived, since only a refusal can be replaced by a later answer.
     fn answer_to<'r>(self, run: &'r Run, ask: &RecordedMessage) -> Option<&'r RecordedMessage> {
         let is_final = self.answer == Passage::Delivered && self.is_yes();
         if is_final || passage(run, ask) != Passage::Delivered {
@@ -391,8 +393,8 @@ fn leads_to(earlier: &Tally, later: &Tally) -> bool {
     is_same_series && AttemptState::of(earlier).is_won() && earlier.phase < later.phase
 }
 
-/// Returns [`messages_since`] `first_step`, followed by those that were sent just before `last_step`
-/// or the cursor. They say how an attempt has ended that was stuck for a long time.
+/// Returns [`messages_since`] `first_step`, followed by those that were sent just before `last_step` or the
+/// cursor. The latter show how an attempt ended if it was stuck for longer than that search covers.
 fn first_and_last_messages(
     run: &Run,
     first_step: u64,

@@ -24,7 +24,7 @@ pub(super) struct ChartBuilder<'a> {
     pub flow: &'a FlowView,
     side: usize,
     nodes: NodeSet,
-    /// `None` at rest.
+    /// The attempt or request that the side shows, or `None` if it shows neither.
     pub content: Option<&'a ChartContent>,
 }
 
@@ -180,8 +180,8 @@ impl<'a> ChartBuilder<'a> {
         }
     }
 
-    /// Returns the last reply that has put a request off, and its sender. A new leader makes it outdated, unless
-    /// it redirects to that leader.
+    /// Returns the last redirect or busy reply to a request, and its sender. Returns `None` if there is a new
+    /// leader since, unless the reply redirects to that leader.
     fn deferral(&self, request: &Request) -> Option<(NodeId, Response)> {
         let (sender, reply) = request.traffic.deferral?;
         let is_elected = self.tally().is_some_and(|it| it.outcome.is_elected());
@@ -293,7 +293,8 @@ impl<'a> ChartBuilder<'a> {
         is_in_charge.then(|| role.into())
     }
 
-    /// Returns the role of an election's collector. Every node counts the votes for a new view.
+    /// Returns the role of an election's collector: leader if it has won and still leads, and otherwise
+    /// candidate. Returns `None` for a view change, in which every node counts the votes.
     fn election_role(&self, shown: &Attempt) -> Option<LocalizedMsg> {
         let has_won = match shown.tally.subject {
             Subject::ViewChange { .. } => return None,

@@ -16,7 +16,7 @@ pub struct Chart {
     /// `None` at rest, and for a vote that no client waits for.
     pub request: Option<RequestEdges>,
     pub collector: Collector,
-    /// Names the message with which the collector has asked the voters.
+    /// The label of the message with which the collector has asked for votes.
     pub broadcast: Wordings,
     /// The labels of the voters' answers: one if all are the same, and otherwise two of them.
     pub answers: Vec<LocalizedMsg>,
@@ -25,7 +25,8 @@ pub struct Chart {
     /// The number of voters that are on other sides.
     pub cut_off: u8,
     pub count: CountBox,
-    /// What the count amounts to, which also gives it its color. It has no text while the count only asks its question.
+    /// The result of the count, such as "x = 1 is committed", and its color. The text is empty while there is
+    /// no result to report.
     pub result: ResultText,
     /// One entry for each of [`FlowView::steps`](super::FlowView::steps).
     pub steps: Vec<StepState>,
@@ -60,7 +61,8 @@ pub struct Collector {
     pub is_vacant: bool,
 }
 
-/// A node with its two edges. A node that has neither takes no part in the attempt.
+/// A node in the chart, with its edge from the collector and its edge to the count. A node that has neither
+/// takes no part in the attempt.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Voter {
     pub node: NodeId,
@@ -82,7 +84,7 @@ pub struct CountBox {
 #[derive(Clone, PartialEq, Debug)]
 pub enum Seats {
     None,
-    /// The seats that the next request will fill. The threshold is `None` while a question hides it.
+    /// The seats that the next request will fill. `required` is `None` while a quiz question hides it.
     Empty {
         required: Option<u8>,
         total: u8,
@@ -91,7 +93,7 @@ pub enum Seats {
     Counted(usize),
 }
 
-/// The state of one link in the chain of steps.
+/// The state of one of the steps listed beside a chart.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum StepState {
     NotReached,

@@ -9,7 +9,7 @@ use crate::count::traffic::ClientTraffic;
 use crate::outcome::{Answer, AttemptOutcome, RequestOutcome};
 use crate::spotlight::{Spotlight, Topic};
 
-/// A vote, a request, or both.
+/// What one chart shows: a count, a request, or both.
 #[derive(Clone, PartialEq, Debug)]
 pub(super) struct ChartContent {
     /// The index into [`ClusterView::counts`](crate::ClusterView::counts), or `None` if no node has counted
@@ -17,7 +17,8 @@ pub(super) struct ChartContent {
     pub count: Option<usize>,
     /// The request that the vote is for, or that waits for it.
     pub request: Option<Request>,
-    /// It is an election that follows an earlier one, or a request that its client has sent again.
+    /// Whether the chart shows an open election after the first term, or a request that its client has sent
+    /// again.
     pub is_recovery: bool,
 }
 
@@ -25,14 +26,15 @@ pub(super) struct ChartContent {
 pub(super) struct Request {
     pub outcome: RequestOutcome,
     pub traffic: ClientTraffic,
-    /// It gets no further without a repair, and is no longer on its way to a node.
+    /// Whether the request cannot proceed without a repair. It is `false` while its first message is in
+    /// flight.
     pub is_stuck: bool,
     /// An election was won between the request and the start of its count.
     pub has_outlasted_election: bool,
 }
 
 impl ChartContent {
-    /// Returns `None` if the side shows the cluster.
+    /// Returns the content of a side's chart, or `None` if the side shows no request and no vote.
     pub(super) fn of_side(
         run: &Run,
         spotlight: &Spotlight,

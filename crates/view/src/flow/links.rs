@@ -60,7 +60,8 @@ impl ClusterView {
         contacts.find(|node| nodes.contains(*node))
     }
 
-    /// Lists a link that is cut both ways once. Includes the links to clients that belong to no side.
+    /// Returns the cut links within a side, including those to clients that belong to no side. A link that is
+    /// cut in both directions is listed once.
     pub(super) fn cuts_within(&self, side: usize) -> impl Iterator<Item = (Endpoint, Endpoint)> {
         let is_within = move |endpoint| {
             let own = self.sides.iter().position(|side| side.contains(endpoint));

@@ -5,8 +5,8 @@
 //! edges (`content`). [`ClusterView::chart`] turns them into a [`Chart`]
 //! (`builder`, `voters`, `count`, `steps`), which both the stage and the Mermaid export draw.
 //!
-//! The rows are steps, not machines. When another node becomes the leader, its number appears in the
-//! collector's box, and nothing moves.
+//! The rows stand for roles, not for particular nodes. When another node becomes the leader, its number
+//! appears in the collector's box, and nothing moves.
 //!
 //! A chart has two sources. The collector's own tally says which votes count, and the trace says only whether
 //! the message on an edge is in flight, delivered or lost. A protocol has no flowchart code: its
@@ -43,7 +43,8 @@ use threshold::Threshold;
 /// What the flowcharts of a cluster are built from.
 #[derive(Clone, PartialEq, Debug)]
 pub struct FlowView {
-    /// The chain of steps: the protocol's phases, and then recovery if it has that step.
+    /// The names of the steps listed beside a chart: the protocol's phases, and then recovery if
+    /// `has_recovery_step`.
     pub steps: Vec<TextKey>,
     pub has_recovery_step: bool,
     pub counting: Counting,
@@ -52,14 +53,14 @@ pub struct FlowView {
     /// What the next write will need, if that is known before anyone counts.
     write_threshold: Option<Threshold>,
     election_threshold: Option<Threshold>,
-    /// The same for a read.
+    /// What the next read will need, if that is known before anyone counts.
     read_threshold: Option<Threshold>,
     /// The number of matching replies that a client waits for.
     replies_needed: u8,
 }
 
 impl FlowView {
-    /// Returns `None` for a protocol in which no node counts anything.
+    /// Returns the data for every side's flowchart, or `None` for a protocol in which no node counts votes.
     pub(crate) fn new(
         run: &Run,
         info: &ProtocolInfo,

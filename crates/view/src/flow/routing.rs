@@ -1,5 +1,5 @@
-//! What it takes to relate a message to a count, and to lead a vote to its seat. It is needed in every
-//! frame, and has no text.
+//! The data with which the stage matches messages in flight to a count, and moves each vote to its seat. It
+//! is needed in every frame, so it contains no text.
 
 use std::iter::repeat_n;
 
@@ -16,15 +16,16 @@ use crate::count::{Count, Hue, SeatRow};
 use crate::node_look::is_ballot;
 use crate::{ClusterView, Layer, NodeDetail};
 
-/// The state of a count that decides how its messages look, and the nodes, clients and links that the boxes
-/// and edges of its chart stand for.
+/// What the stage needs in order to draw the messages of a count: the count's state, and the nodes, clients
+/// and links that the boxes and edges of its chart stand for.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Routing {
     /// The node in the collector's box.
     pub collector: Option<NodeId>,
-    /// That box gives the node's role.
+    /// Whether the collector's box names the node's role, such as "leader".
     pub has_role: bool,
-    /// The node whose links the edges stand for, even while that box is empty.
+    /// The node whose network links the chart's edges stand for: the collector or, if there is none, the node
+    /// that a client will contact next.
     pub hub: Option<NodeId>,
     /// The nodes without data, such as a controller. They have edges only in an election.
     pub bystanders: NodeSet,
@@ -36,7 +37,7 @@ pub struct Routing {
     pub is_count_shared: bool,
     /// The last phase whose round is over. Its votes no longer count.
     pub past_phase: Option<usize>,
-    /// Where every node counts, the phase of the count. The others may already vote in the next one.
+    /// The phase of the count, if every node counts votes. Other nodes may already vote in the next phase.
     pub shared_phase: Option<usize>,
     /// The color of the votes, or `None` if there is no count.
     pub hue: Option<Hue>,
@@ -48,15 +49,16 @@ pub struct Routing {
     pub is_ballot: bool,
     /// The command that the votes are for.
     pub command: Option<Command>,
-    /// The step in which the count has decided, and the command.
+    /// The step in which the count decided a command, and that command. `None` if it has decided none, or if
+    /// another command was decided in the same slot.
     pub decision: Option<(u64, Command)>,
     /// The step in which the election was won. The winner's later messages are no part of it.
     pub election_step: Option<u64>,
     /// The step in which the count has begun.
     pub first_step: Option<u64>,
-    /// The voters that have been asked since, where only the collector counts.
+    /// The voters that the collector has asked since `first_step`. Empty if every node counts votes.
     pub asked: NodeSet,
-    /// The count follows an attempt that has met with refusals.
+    /// Whether voters have refused an earlier attempt for the same request.
     pub is_retry: bool,
     pub down: NodeSet,
     /// Once the count is over, the step in which each voter has sent its answer, indexed by node.
@@ -72,7 +74,7 @@ pub struct Routing {
 }
 
 impl ClusterView {
-    /// Returns the routing of [`ClusterView::chart`].
+    /// Returns the `Routing` for the flowchart that [`ClusterView::chart`] returns for `side`.
     pub fn chart_routing(&self, side: usize) -> Option<Routing> {
         let chart = ChartBuilder::new(self, side)?;
         let collector = chart.collector_node();
@@ -166,7 +168,7 @@ impl Routing {
             .is_some_and(|(own, shown)| own != shown)
     }
 
-    /// Returns whether the collector has asked a voter anew since `step`, for the count that is shown.
+    /// Returns whether the collector has asked `voter` in this count, and the count began after `step`.
     pub fn has_asked_since(&self, voter: NodeId, step: Option<u64>) -> bool {
         self.asked.contains(voter) && step.is_some() && step < self.first_step
     }
@@ -180,7 +182,7 @@ pub fn message_phase(run: &Run, message: MessageId) -> Option<usize> {
     }
 }
 
-/// Returns the step in which the message was sent that `answer` responds to.
+/// Returns the step in which the message that caused `answer` was sent.
 pub fn question_step(run: &Run, answer: MessageId) -> Option<u64> {
     let answer = run.trace().message(answer.0)?;
     Some(arrival_in(run, answer.send_step)?.send_step)

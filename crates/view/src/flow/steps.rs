@@ -1,4 +1,4 @@
-//! Lights the chain of steps for the attempt that a chart shows.
+//! Decides which of the steps listed beside a chart are active, done or halted.
 
 use quorate_protocol_api::tally::Subject;
 use quorate_protocol_api::view_model::Phase;
@@ -54,7 +54,8 @@ impl ChartBuilder<'_> {
         steps
     }
 
-    /// Recovery is lit by a repair, a failover or a retry, until the count has succeeded.
+    /// Returns the state of the recovery step. It is active after a repair, a failover or a retry, and done
+    /// once the count has succeeded.
     fn recovery_state(&self) -> StepState {
         let is_repaired = self.scene().condition.is_some_and(|condition| {
             let is_older = |request: &Request| request.outcome.invoke_step < condition.cause.step;
@@ -82,7 +83,8 @@ impl ChartBuilder<'_> {
         }
     }
 
-    /// Lights the steps that follow the vote.
+    /// Sets the states of the steps that follow the vote, such as the reply. `answer` is the index of the
+    /// reply's step.
     fn light_conclusion(
         &self,
         phases: &mut [StepState],
@@ -125,7 +127,7 @@ impl ChartBuilder<'_> {
     }
 }
 
-/// Lights the step of a vote, after all earlier ones.
+/// Sets the state of the vote's step, and marks all earlier steps as done.
 fn light_vote(phases: &mut [StepState], shown: &Attempt) {
     let tally = &shown.tally;
     phases[..tally.phase].fill(StepState::Done);

@@ -52,7 +52,7 @@ fn needed(tally: &Tally, has_read_quorums: bool) -> Option<LocalizedMsg> {
     })
 }
 
-/// Spells out the number for which a proposer collects promises.
+/// Returns the label of a Paxos proposal number, which consists of a round and the proposer's node.
 pub(super) fn proposal_number(round: u32, node: NodeId) -> Wordings {
     let ballot = msg!("paxos.ballot", round = round, node = node);
     vec![
@@ -99,7 +99,7 @@ pub(super) fn rounds(attempt: &Attempt, earlier: &[Tally], steps: &[TextKey]) ->
     [true, false].into_iter().filter_map(list).collect()
 }
 
-/// Names the collector's question.
+/// Returns the label of the message with which the collector asks for votes.
 pub(super) fn broadcast(
     attempt: &Attempt,
     traffic: &VoteTraffic,
@@ -129,7 +129,7 @@ pub(super) fn broadcast(
     Vec::from_iter(traffic.question.clone())
 }
 
-/// Names a request, which was sent to `via` if that is not the collector.
+/// Returns the label of a request. `via` is the node that received it, if that is not the collector.
 pub(super) fn forwarded_request(request: LocalizedMsg, via: Option<NodeId>) -> Wordings {
     let detailed = via.map(|node| msg!("flow.request.via", request = request.clone(), node = node));
     detailed.into_iter().chain([request]).collect()
@@ -169,7 +169,8 @@ pub(super) fn request_elsewhere(request: LocalizedMsg, node: NodeId) -> Wordings
     ]
 }
 
-/// Quotes a reply that defers a request. It names its `sender` if that is not the collector.
+/// Returns the label of a redirect or busy reply. `sender` is the node that sent it, if that is not the
+/// collector.
 pub(super) fn deferral(response: Response, sender: Option<NodeId>) -> Wordings {
     let reply = describe_response(response, None).label;
     let signed = sender.map(|node| msg!("flow.reply.from", node = node, reply = reply.clone()));

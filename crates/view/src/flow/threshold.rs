@@ -1,4 +1,4 @@
-//! The question that a chart's count asks before any node has counted.
+//! The quorum that a chart announces before any votes are counted, as in "At least 3 of 5 votes?".
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::NodeSet;
@@ -54,7 +54,8 @@ impl Threshold {
         })
     }
 
-    /// Returns `None` if the protocol has a leader, which may answer a read without counting.
+    /// Returns the quorum of a read. Returns `None` if it varies, or if the protocol has a leader, which may
+    /// answer a read without counting.
     pub(super) fn of_read(run: &Run, info: &ProtocolInfo) -> Option<Threshold> {
         let quorums = info.intersections.first().filter(|_| is_fixed(run, info))?;
         let kind = if info.has_read_quorums {
@@ -98,7 +99,8 @@ impl Threshold {
     }
 }
 
-/// Returns `false` if the quorums depend on the replies, the key or the data center.
+/// Returns whether the quorums are known in advance. They are not if they depend on the replies, the key or
+/// the data center.
 fn is_fixed(run: &Run, info: &ProtocolInfo) -> bool {
     !info.quorum_depends_on_replies
         && !run.protocol().capabilities().is_sharded

@@ -1,4 +1,4 @@
-//! Finds the moment at which a run that no author has described shows its outcome.
+//! Finds the moment at which playback should stop to show the outcome of a run, if no author has chosen one.
 
 use quorate_core::ids::Micros;
 use quorate_core::op::RequestId;
@@ -14,13 +14,15 @@ use crate::{cluster_view_showing, in_flight_messages};
 
 /// How long an outcome is awaited. That is enough for a client to try other nodes.
 const MAX_WAIT: Micros = Micros::from_millis(30_000);
-/// How long messages may go on after the status has stopped changing. Retries never end.
+/// How long playback goes on after the status has stopped changing. A limit is needed because retries never
+/// end.
 const AFTERMATH: Micros = Micros::from_millis(400);
 const MIN_POLL_INTERVAL: Micros = Micros::from_millis(20);
-/// The interval between two looks at the run grows by one part in this many of the time waited.
+/// The interval between two checks of the status is `MIN_POLL_INTERVAL` plus the time waited so far divided
+/// by this.
 const POLL_SHARE: u64 = 20;
 
-/// Where playback rests, because the run has an outcome or is not going to have one soon.
+/// The moment at which playback stops, because the run has an outcome or is not going to have one soon.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Ending {
     pub at: Micros,
@@ -33,7 +35,7 @@ pub struct Ending {
 /// Returns the first moment after `start` at which the status is [settled](Status::is_settled). If there is none,
 /// the run ends when its status has stopped changing.
 ///
-/// The request in question is the last one that had no answer before `changed_at`.
+/// `changed_at` selects the request that the ending may show: the last one that had no answer by that time.
 pub fn find_ending(scenario: &Scenario, changed_at: Micros, start: Micros) -> Option<Ending> {
     let mut run = open(scenario).ok()?;
     let max_events = MAX_EVENTS / u64::from(run.protocol().size());
@@ -78,7 +80,8 @@ pub fn find_ending(scenario: &Scenario, changed_at: Micros, start: Micros) -> Op
     })
 }
 
-/// Returns the status, and the request that had to be chosen for the status to mention it.
+/// Returns the status. If it is settled and describes only the cluster, returns instead the last request that
+/// had no answer by `changed_at`, with the status that shows that request.
 fn look(
     run: &Run,
     changed_at: Micros,

@@ -82,7 +82,8 @@ pub(super) fn highlights(run: &Run) -> Vec<TimedHighlight> {
     highlights
 }
 
-/// Reports each request that is stuck just before a fault or a repair, once. It rewinds `run` to each.
+/// Returns one highlight for each request that is blocked shortly before a fault or a repair. It seeks `run`
+/// to each of those moments.
 fn stuck_requests(mut run: Run) -> Vec<TimedHighlight> {
     let markers = run.trace().markers.iter();
     let faults = markers.filter(|marker| match marker.event {
@@ -145,8 +146,8 @@ fn highlight_for(run: &Run, marker: &TraceMarker, state: &mut NarrationState) ->
     }
 }
 
-/// Returns the highlight for a milestone of `node`, unless it is no news. Every node reports each decision, and
-/// only the first report becomes a highlight.
+/// Returns the highlight for a milestone of `node`, or `None` if it is not worth a caption. Every node
+/// reports each decision, and only the first report becomes a highlight.
 fn milestone_highlight(
     run: &Run,
     marker: &TraceMarker,

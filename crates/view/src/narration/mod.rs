@@ -102,7 +102,8 @@ pub fn narrate(
     stops
 }
 
-/// Returns `true` if an action has changed the picture since a caption appeared at `since`.
+/// Returns `true` if the last action before the cursor is later than `since`, the time at which a caption
+/// appeared.
 pub fn is_caption_outdated(run: &Run, since: Micros) -> bool {
     let performed = &run.schedule()[..run.cursor().next_action_index];
     performed.last().is_some_and(|action| action.at > since)

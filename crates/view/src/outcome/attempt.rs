@@ -15,7 +15,7 @@ use quorate_run::record::TallyRecord;
 pub struct Attempt {
     pub view: TallyView,
     pub outcome: AttemptOutcome,
-    /// The index of the side that the collector is on.
+    /// The index into `ClusterView::sides` of the side that shows the attempt.
     pub side: usize,
     /// Whether the collector counted these votes as the leader, and another node has been elected since.
     pub is_collector_deposed: bool,
@@ -29,7 +29,7 @@ pub struct Attempt {
     pub peers: Vec<TallyView>,
 }
 
-/// What the votes of an attempt amount to.
+/// The verdict on an attempt, such as committed, rejected or still counting.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum AttemptOutcome {
     /// More votes can arrive, and no result is shown yet.
@@ -53,7 +53,8 @@ pub enum AttemptOutcome {
     /// The collector has stopped counting, although it could reach a quorum.
     Abandoned,
     CollectorCrashed,
-    /// The collector has enough votes to go on, but they decide nothing.
+    /// The collector has a quorum that decides no value, such as one of promises, and can begin its next
+    /// phase.
     Reached,
     Elected {
         still_leads: bool,
@@ -94,7 +95,7 @@ pub enum Decider {
     OtherCount,
 }
 
-/// What a count says about a write that can no longer take effect.
+/// Why an attempt's write can no longer take effect.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Discard {
     /// The collector cannot reach a quorum, and a repair would come too late.
@@ -235,7 +236,7 @@ impl Attempt {
         self.is_won() || self.tally.outcome == TallyOutcome::Rejected
     }
 
-    /// Returns whether the attempt is over, so that it says nothing about the present.
+    /// Returns whether the collector has stopped counting, or the attempt's write was discarded or lost.
     pub fn is_finished(&self) -> bool {
         !self.is_open() || self.outcome.is_destroyed()
     }

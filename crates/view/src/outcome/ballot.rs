@@ -1,4 +1,4 @@
-//! Finds the messages behind the votes in a tally.
+//! Finds the message behind a vote in a tally, to tell when the vote was cast and why it was a no.
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{NodeId, NodeSet};

@@ -4,7 +4,8 @@ use quorate_core::ids::NodeId;
 use quorate_protocol_api::view_model::TallyView;
 use quorate_run::{RequestState, Run, WriteFate};
 
-/// Returns whether the stage may strike out `write` on `node`.
+/// Returns whether `node` has stored `write`, which was then discarded or lost, so the stage may strike it
+/// out.
 ///
 /// For example, a follower has stored x = 2 for a deposed leader, and the new leader's entry has replaced it.
 /// Writes that ended by the step `since` are left out, and so are those whose end the node cannot know of.

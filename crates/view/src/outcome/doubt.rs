@@ -1,4 +1,4 @@
-//! The write in doubt that matters at the cursor.
+//! Finds the write in doubt that affects the shown reads or the key of the latest request.
 //!
 //! A write is *in doubt* if only an unreachable node knows its outcome. For example, its coordinator has
 //! crashed after the others voted. A read of that key then has to wait.

@@ -13,7 +13,8 @@ use crate::pace::is_slow;
 /// The longest chain of messages that is traced back to its cause.
 const MAX_HOPS: usize = 8;
 
-/// Returns whether the stage still shows the first messages of `request`, so that a verdict would come too early.
+/// Returns whether messages that `request` has caused are still in flight, so that a verdict would come too
+/// early.
 ///
 /// For example, three of five nodes are down, but the vote of the second is still in flight. Retries do not
 /// qualify, because a timer causes them. `count` is the request's tally on the stage.

@@ -6,7 +6,7 @@ use quorate_protocol_api::{ProtocolEvent, Slot};
 use quorate_run::Run;
 use quorate_run::record::{MarkerEvent, TraceMarker};
 
-/// Something that a node has reported, and that happens at one moment.
+/// An election, decision or discarded entry that a node has reported.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(crate) enum Milestone {
     /// The node has won an election.

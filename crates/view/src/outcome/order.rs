@@ -28,8 +28,8 @@ pub(crate) fn effect_step(run: &Run, request: &RequestState) -> Option<u64> {
     }
 }
 
-/// Returns the step at which a write is committed, discarded or lost, so that the user can jump there. Returns
-/// `None` if it has that fate at the cursor already. `later` is the request as of a later position.
+/// Returns the step at which a write gets the fate that it has in `later`, its state at a later position of
+/// the run. Returns `None` if it already has that fate at the cursor.
 pub(crate) fn later_fate_step(run: &Run, later: &RequestState) -> Option<u64> {
     let (write, now) = later.fate.zip(run.fate(later.id))?;
     (write.fate != now.fate).then_some(write.since_step)
@@ -95,7 +95,8 @@ pub(crate) fn successors<'a>(
     })
 }
 
-/// Returns the nodes, running or not, whose value is that of a plain write. `all` are the recent requests.
+/// Returns the nodes, running or not, that hold the value of `request`. Empty unless it is a `Command::Write`
+/// whose fate is tracked. `all` are the recent requests.
 pub(crate) fn holders(run: &Run, request: &RequestState, all: &[RequestState]) -> NodeSet {
     let (Command::Write { key, value }, Some(_)) = (request.command, request.fate) else {
         return NodeSet::EMPTY;

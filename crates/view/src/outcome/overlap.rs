@@ -9,8 +9,8 @@ use quorate_run::tallies::Tallies;
 
 use super::ballot::MAX_RECORDS_SEARCHED;
 
-/// Returns the quorum of the last write that had finished when a read began, and the replies to that read
-/// which `collector` has counted.
+/// Returns two tallies: that of the last write to the same key that was committed before `read` began, and
+/// that of the replies to `read` which `collector` has counted.
 pub(crate) fn read_quorums<'a>(
     tallies: &Tallies<'a>,
     read: &RequestState,

@@ -71,8 +71,9 @@ impl WriteRemark {
         }
     }
 
-    /// Accounts for a write that no node shows, although it has just committed. For example, a heal releases a
-    /// write on each side of a partition. Both clients get an ok, but the nodes keep only one value.
+    /// Reports a write that has committed since the last repair, but was then overwritten. For example, a
+    /// heal lets a write from each side of a partition commit. Both clients get an ok, but the nodes keep
+    /// only one value.
     pub(crate) fn overwritten(run: &Run) -> Option<WriteRemark> {
         let repair = run
             .cursor()
@@ -101,7 +102,8 @@ impl WriteRemark {
         }
     }
 
-    /// Explains a count such as "2 of 2 acks" in a cluster of three replicas.
+    /// Reports that only some replicas vote on `request`. That explains a count such as "2 of 2 acks" in a
+    /// cluster of three replicas.
     pub(crate) fn fewer_voters(run: &Run, request: &RequestOutcome) -> Option<WriteRemark> {
         let voters = request.attempt.as_ref()?.tally.voters;
         let name = run.protocol().info().shrinking_voters_name?;
@@ -117,7 +119,8 @@ impl WriteRemark {
         })
     }
 
-    /// Explains a write that seems lost, because it has committed after the write that replaces it.
+    /// Reports a write that committed last but has an earlier slot than another write to its key, and so
+    /// seems lost.
     pub(crate) fn earlier_slot(run: &Run) -> Option<WriteRemark> {
         let key = latest_key(run)?;
         let recent: Vec<_> = run.recent_requests().collect();

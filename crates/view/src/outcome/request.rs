@@ -26,7 +26,8 @@ pub struct RequestOutcome {
     pub progress: RequestProgress,
     /// Why the request has this outcome, if the run shows a reason that `progress` does not give.
     pub reason: Option<Reason>,
-    /// The index of the side on which the request is or was handled. Index 0 is the largest.
+    /// The index into `Run::components`, which is sorted largest first, of the nodes that handle or handled
+    /// the request. It is not an index into `ClusterView::sides`.
     pub side: usize,
     pub(crate) invoke_step: u64,
     /// The answer that a node has sent, even if it has not reached the client.
@@ -55,7 +56,8 @@ impl RequestOutcome {
         }
     }
 
-    /// Returns whether it is about to be answered, so that a repair is needless or may come too late.
+    /// Returns whether the request is about to be answered, so that a repair is needless or may come too
+    /// late.
     pub(crate) fn is_about_to_end(&self, run: &Run) -> bool {
         // A no vote that has been sent stays one, even if its sender would now vote yes.
         let may_be_refused = !run.cursor().world.refusing_nodes().is_empty();
@@ -63,7 +65,8 @@ impl RequestOutcome {
             && (!self.command.is_write() || self.reply.is_some() || may_be_refused)
     }
 
-    /// Returns what a read has found, once its reply has been sent.
+    /// Returns the result of a read, or `None` until its reply has been sent. `Some(None)` means that the key
+    /// has no value.
     pub(crate) fn value_read(&self) -> Option<Option<u32>> {
         match self.reply? {
             Answer::Read { value, .. } => Some(value),
@@ -193,7 +196,8 @@ impl Facts<'_> {
             .then_some(doubt)
     }
 
-    /// Adds the circumstances to the request's summary.
+    /// Returns the request's progress: its summary with details such as the obstacle or the cause of a
+    /// discard.
     fn progress(&self) -> RequestProgress {
         use RequestSummary as Summary;
 

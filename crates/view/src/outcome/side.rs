@@ -15,7 +15,8 @@ use super::Severity;
 use super::order::older_writes;
 use crate::{LinkFault, Side, Standing};
 
-/// The state of one side after the last fault or repair.
+/// Whether one side of the network can serve requests after the last fault or repair, and the facts behind
+/// that.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Condition {
     pub cause: Change,
@@ -42,7 +43,7 @@ pub struct Condition {
     pub leader: Option<NodeId>,
 }
 
-/// What a side is capable of.
+/// Whether a side can serve requests, and if not, why.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum SideAvailability {
     /// A guarantee has been violated, which no repair undoes. The payload is its name.
@@ -152,7 +153,7 @@ impl Assessor<'_> {
         !is_sharded && !nodes.is_empty() && !nodes.iter().any(is_replica)
     }
 
-    /// Returns the key that the condition is about: that of the latest request.
+    /// Returns the key that the condition is about: that of the latest request, or else the first key.
     fn key(&self) -> Key {
         let latest = self.recent.first();
         latest.and_then(|it| it.command.key()).unwrap_or(Key(0))

@@ -15,7 +15,7 @@ pub enum Absence {
     Paused,
     /// The voter is running, but its link to the collector is cut in at least one direction.
     CutOff,
-    /// Like `CutOff`, but the voter still has a link to another one that the collector reaches.
+    /// Like `CutOff`, but the voter still has a link to some other voter that the collector can reach.
     Unlinked,
 }
 
@@ -79,7 +79,8 @@ impl Absence {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum VoterState {
     Yes,
-    /// The node has answered a user's program, which does not say whether that is a yes.
+    /// The node has replied to a call in a user-written Python protocol, which does not say whether that is a
+    /// yes.
     Replied,
     No,
     /// The node's vote can still arrive.

@@ -16,8 +16,8 @@ pub(super) enum Decision {
 }
 
 impl Decision {
-    /// Returns what the last event has decided. Where every node counts, only the tally on the stage matters,
-    /// which the user's `choice` can change.
+    /// Returns whether the last event made an attempt on the stage succeed or fail, or `None` if it did
+    /// neither. Where every node counts, the user's `choice` selects the tally that matters.
     pub(super) fn at_cursor(run: &Run, choice: UserChoice) -> Option<Decision> {
         let step = run.last_step().filter(|_| !run.is_manual())?;
         let history = &run.trace().tallies;

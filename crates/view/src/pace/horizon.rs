@@ -6,7 +6,8 @@ use quorate_sim::manual::DELIVERY_TIME;
 
 use super::traffic::awaits_deliveries;
 
-/// The typical hops that are set aside for a request. Two rounds of votes and the reply take six.
+/// The room on the timeline that is reserved for a request, in typical message delays. Two rounds of votes
+/// and the reply take six.
 const HOPS_PER_REQUEST: u64 = 10;
 
 /// Returns the time at the right end of the timeline.

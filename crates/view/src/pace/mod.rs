@@ -56,10 +56,11 @@ const MAX_SPEEDUP: f64 = 4_096.0;
 const READING_MS_PER_BYTE: f64 = 50.0;
 const MIN_READING_MS: f64 = 1_500.0;
 
-/// The state that playback keeps between frames. It starts afresh whenever other code moves the cursor.
+/// Controls the speed of playback from frame to frame. It resets itself whenever other code moves the cursor.
 #[derive(Clone, Debug)]
 pub struct Pace {
-    /// The first run's change counter after the last frame.
+    /// The `Run::revision` of the first track after the last frame. Another value means that other code has
+    /// changed the run.
     revision: u64,
     /// The real time that is left of the dwell.
     dwell_ms: f64,
@@ -74,10 +75,11 @@ pub struct Pace {
     losses: Vec<Option<RequestId>>,
 }
 
-/// A cluster that is being played. A comparison has two, whose cursors are at the same time.
+/// A run that is being played, with its cluster. A comparison has two tracks, whose cursors are at the same
+/// time.
 pub struct Track<'a> {
     pub run: &'a mut Run,
-    /// A recent view of the run.
+    /// The display state of `run`, which may be slightly out of date.
     pub cluster: &'a ClusterView,
 }
 
@@ -95,7 +97,8 @@ pub struct Frame {
     /// The simulated time to treat as one hop while a counterexample is played. Its messages are
     /// delivered by actions, so the network's delay does not apply.
     pub scripted_step: Option<Micros>,
-    /// When to stop simulating. Playback then slows down, so that the frame rate does not.
+    /// The real time at which this frame must stop simulating. A busy run then plays more slowly instead of
+    /// lowering the frame rate.
     pub deadline: Deadline,
 }
 
@@ -122,7 +125,8 @@ impl Default for Pace {
 }
 
 impl Pace {
-    /// Plays one frame.
+    /// Advances the runs in `tracks` by one frame, or counts down the current dwell. Panics if `tracks` is
+    /// empty.
     pub fn advance(&mut self, tracks: &mut [Track], frame: Frame) {
         if tracks[0].run.revision() != self.revision {
             *self = Pace::default();
@@ -312,12 +316,13 @@ impl Leg {
     }
 }
 
-/// Returns `true` if something moves that the stage follows.
+/// Returns `true` if playback should run at normal speed rather than fast-forward, because an animation is
+/// running or a message that is worth watching is in flight.
 pub fn is_worth_watching(run: &Run, cluster: &ClusterView) -> bool {
     Traffic::new(run, cluster, None).is_worth_watching()
 }
 
-/// Returns the real time for which playback rests so that `text` can be read.
+/// Returns the real time in milliseconds for which playback pauses so that `text` can be read.
 pub fn reading_ms(text: &str) -> f64 {
     (text.len() as f64 * READING_MS_PER_BYTE).max(MIN_READING_MS)
 }

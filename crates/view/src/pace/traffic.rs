@@ -17,7 +17,7 @@ use crate::outcome::first_round::ancestors;
 use crate::spotlight::Scene;
 use crate::{ClusterView, Layer, in_flight_messages};
 
-/// A message that takes more than this many typical hops is waited for.
+/// A message that takes more than this many typical message delays is fast-forwarded instead of followed.
 const MAX_FOLLOWED_HOPS: u64 = 3;
 /// How long after a fault or a repair the cluster is expected to recover.
 const RECOVERY_TIME: Micros = Micros::from_millis(10_000);
@@ -26,7 +26,7 @@ const RECOVERY_TIME: Micros = Micros::from_millis(10_000);
 pub(super) struct Traffic<'a> {
     run: &'a Run,
     cluster: &'a ClusterView,
-    /// The simulated time that counts as a typical hop.
+    /// The typical delay of a message, in simulated time.
     pub hop: Micros,
     /// Whether actions deliver the messages, so that their delays mean nothing.
     is_scripted: bool,
@@ -47,7 +47,7 @@ impl<'a> Traffic<'a> {
         }
     }
 
-    /// Returns `true` if something moves that the stage follows.
+    /// Returns `true` if an animation is running, or a message that playback follows is in flight.
     pub(super) fn is_worth_watching(&self) -> bool {
         if self.cluster.is_animating() {
             return true;
@@ -86,8 +86,8 @@ impl<'a> Traffic<'a> {
         message.is_some_and(|message| self.is_futile(message))
     }
 
-    /// Returns the shortest journey among the messages in flight that change their receivers. A wait must
-    /// not rush through it.
+    /// Returns the shortest delay among the messages in flight that change their receivers. It limits the
+    /// speed of fast-forwarding, so that those messages can be seen.
     pub(super) fn shortest_news(&self) -> Option<Micros> {
         let news = self
             .in_flight()
@@ -208,7 +208,8 @@ impl<'a> Traffic<'a> {
     }
 }
 
-/// Returns `true` if a message takes so long that playback waits for it instead of following it.
+/// Returns `true` if a message takes so long that playback fast-forwards it instead of showing it at normal
+/// speed.
 pub(crate) fn is_slow(run: &Run, message: &RecordedMessage) -> bool {
     let step = run.position().step;
     let rescheduled = message.reschedules.iter().rfind(|it| it.step < step);

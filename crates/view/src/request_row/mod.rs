@@ -1,4 +1,4 @@
-//! The row of requests: what has become of each one, and which writes the nodes hold.
+//! The row of requests below the status: what has become of each one, and which writes the nodes hold.
 //!
 //! It lists facts, and gives no reasons or predictions.
 
@@ -39,7 +39,8 @@ pub struct RequestEntry {
     /// What the client has concluded, or `None` while it is waiting.
     pub answer: Option<Answer>,
     pub outcome: RequestSummary,
-    /// The nodes, running or not, whose value is that of this plain write.
+    /// The nodes, running or not, that hold the written value. Empty unless the request is a
+    /// `Command::Write`.
     pub holders: NodeSet,
     /// The holders that have not crashed.
     pub visible_on: NodeSet,
@@ -128,8 +129,8 @@ impl RequestRow {
         }
     }
 
-    /// Folds the oldest entries into the count until the row `fits`. The current values fold after the
-    /// other entries, then the pending writes, and the final entry last.
+    /// Removes entries and counts them in `folded` until the row `fits`. The oldest go first, but `Current`
+    /// entries go after the others, then pending writes, and the last entry at the very end.
     #[must_use]
     pub fn folded_until(mut self, fits: impl Fn(&RequestRow) -> bool) -> RequestRow {
         let importance = |entry: &RequestEntry| {

@@ -10,13 +10,13 @@ use quorate_sim::observer::SimEvent;
 use crate::cluster::message_kind;
 use crate::outcome::order::{later_fate_step, response_step, settling_step};
 
-/// Returns whether a request has taken effect or ended, as far as the row tells.
+/// Returns whether a request has taken effect or ended, and is not in doubt.
 pub fn is_settled(run: &Run, request: &RequestState) -> bool {
     settling_step(run, request).is_some() && run.doubt_about(request).is_none()
 }
 
-/// Rewinds to when the outcome of a request had reached its client and the reachable nodes, or else
-/// to just before the action that came first. Does nothing if the request is pending.
+/// Rewinds to the moment at which the outcome of a request had reached its client and the reachable nodes,
+/// but not past the next action. Does nothing if the request is pending.
 ///
 /// Fails without moving the cursor if that part of the run has been discarded.
 pub fn rewind_to_outcome(run: &mut Run, request: &RequestState) -> Result<(), LocalizedMsg> {

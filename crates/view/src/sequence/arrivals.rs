@@ -18,7 +18,8 @@ use super::{MessageGroup, Note, NoteKind, RowContent};
 use crate::cluster::{message_kind, recorded_message_view};
 
 impl StoryBuilder {
-    /// Handles the message that arrives in this event, if any, and returns the event's cause.
+    /// Adds any row for the message that arrives in this event. Returns the `Cause` for the notes and
+    /// messages that the event produces.
     pub(super) fn add_arrival(&mut self, context: EventContext<'_>, sent: &[SentGroup]) -> Cause {
         let arrival = context.arrival();
         let Some((id, message, origin)) =
@@ -76,7 +77,8 @@ impl StoryBuilder {
         }
     }
 
-    /// Lists a background message if it gives its recipient a write or a version that it missed.
+    /// Adds an arrow for a background message, such as a heartbeat, if it gives its recipient a write or a
+    /// version that it missed.
     fn add_catch_up(
         &mut self,
         context: EventContext<'_>,
@@ -200,7 +202,7 @@ impl StoryBuilder {
         })
     }
 
-    /// Lists the messages that an action, such as a partition, has dropped in transit.
+    /// Adds the arrows for messages that an action, such as a partition, has dropped in transit.
     pub(super) fn add_dropped_messages(&mut self, context: EventContext<'_>) {
         if matches!(context.event.kind, SimEvent::Action(_)) {
             let in_flight = context.in_flight();
@@ -224,7 +226,8 @@ impl StoryBuilder {
         }
     }
 
-    /// Lists a reply or a retry that has arrived or is lost, or else counts it as a retry.
+    /// Adds the arrow for a reply or a retry that has arrived or is lost. A retry that changes nothing only
+    /// increases the retry count of the original's row.
     fn add_ended_message(
         &mut self,
         context: EventContext<'_>,

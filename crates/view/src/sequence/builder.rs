@@ -28,7 +28,8 @@ use super::story::{Story, StoryTopic};
 use super::topology::Topology;
 use super::{Detail, RowContent, SequenceRow};
 
-/// Only this many of the latest stories can change, which bounds the work for an event.
+/// The number of *open* stories: the latest ones, to which events can be added. Earlier stories are frozen,
+/// even if unfinished, which bounds the work for an event.
 const MAX_OPEN_STORIES: usize = 24;
 /// A longer story continues in a new one, which bounds the size of a checkpoint.
 const MAX_ROWS_PER_STORY: usize = 1_024;
@@ -38,7 +39,8 @@ pub(super) struct StoryBuilder {
     pub detail: Detail,
     pub stories: Vec<Rc<Story>>,
     pub topology: Topology,
-    /// The open tallies that have changed since a note last reported them.
+    /// The open tallies that have changed since a note last reported them. Each may still need a note that it
+    /// has too few votes.
     pub unreported: Vec<Rc<Tally>>,
     /// Whether the event being read happened in manual mode.
     pub is_manual: bool,
@@ -156,12 +158,14 @@ impl StoryBuilder {
         self.origins[index] = origin;
     }
 
-    /// Returns the index of the oldest story that can still change.
+    /// Returns the index of the oldest of the last `MAX_OPEN_STORIES` stories. Earlier ones are frozen, even
+    /// if unfinished.
     pub fn first_open(&self) -> usize {
         self.stories.len().saturating_sub(MAX_OPEN_STORIES)
     }
 
-    /// Returns the stories that can still change with their indices, newest first.
+    /// Returns the last `MAX_OPEN_STORIES` stories with their indices, newest first. Only these can be
+    /// modified.
     pub fn open_stories(&self) -> impl Iterator<Item = (usize, &Story)> {
         let indices = (self.first_open()..self.stories.len()).rev();
         indices.map(|index| (index, &*self.stories[index]))
@@ -192,8 +196,8 @@ impl StoryBuilder {
         later.filter(move |story| story.actors.intersects(endpoints))
     }
 
-    /// Returns the index of the story for an event on `topic` that involves `participants`. The
-    /// caller must leave a row in it.
+    /// Returns the index of the story for an event on `topic` that involves `participants`, starting a new
+    /// story if needed. The caller must ensure that the story then has a row.
     pub fn story_for(&mut self, topic: StoryTopic, participants: EndpointSet) -> usize {
         let keeps_order = |index: usize| {
             let later = &self.stories[index + 1..];
@@ -223,7 +227,7 @@ impl StoryBuilder {
             && failure.is_some_and(|tally| !self.topology.could_win(tally.collector, tally))
     }
 
-    /// Starts a story at the bottom and returns its index. The caller must leave a row in it.
+    /// Starts a story at the bottom and returns its index. The caller must add a row to it.
     pub fn start_story(&mut self, topic: StoryTopic, participants: EndpointSet) -> usize {
         let mut story = Story::new(topic, Rc::clone(&self.topology.sides));
         story.is_manual = self.is_manual;

@@ -61,7 +61,8 @@ impl<'a> EventContext<'a> {
         matches!(message.status, DeliveryStatus::Lost(..)) && message.status_step <= self.step
     }
 
-    /// Returns the event's markers, with their indices.
+    /// Returns the trace's markers (its entries for notable events) that belong to this event, with their
+    /// indices.
     pub fn markers(self) -> impl Iterator<Item = (usize, &'a TraceMarker)> {
         let markers = &self.trace().markers;
         let start = markers.partition_point(|marker| marker.step < self.step);

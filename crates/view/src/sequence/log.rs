@@ -62,7 +62,7 @@ impl SequenceLog {
         }
     }
 
-    /// Sets the number of rows that fit in view, which decides how many requests are unfolded.
+    /// Sets the number of rows that fit on the screen, which decides how many requests are unfolded.
     pub fn set_capacity(&mut self, rows: usize) {
         self.outline.capacity = rows;
         self.outline
@@ -75,7 +75,7 @@ impl SequenceLog {
         branch.is_some_and(|branch| Rc::ptr_eq(branch, run.branch_identity()))
     }
 
-    /// Returns whether further updates are needed to reach the run's cursor.
+    /// Returns whether further calls of `update` are needed to reach the run's cursor.
     pub fn is_behind(&self, run: &Run) -> bool {
         self.builder.next_step() < run.position().step
     }

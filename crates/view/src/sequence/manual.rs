@@ -22,8 +22,8 @@ use crate::outcome::AttemptState;
 impl StoryBuilder {
     /// Returns the origin of a message that arrives or is lost in this event.
     ///
-    /// In manual mode, every message between nodes is listed at this point unless it already has an
-    /// arrow. That includes messages that were sent before manual mode began.
+    /// In manual mode, every message between nodes gets its arrow at this point unless it already has one.
+    /// That includes messages that were sent before manual mode began.
     pub(super) fn origin_at_end(
         &self,
         context: EventContext<'_>,
@@ -43,7 +43,7 @@ impl StoryBuilder {
         Some(origin)
     }
 
-    /// Lists a message that has waited, in the last row of its story or below it.
+    /// Adds the arrow for a message that has waited in manual mode, in the last row of its story or below it.
     pub(super) fn add_waited_message(
         &mut self,
         context: EventContext<'_>,

@@ -87,7 +87,8 @@ impl StoryBuilder {
         groups
     }
 
-    /// Lists the messages sent in this event, except for replies and retries.
+    /// Adds the arrows for the messages sent in this event. Most replies and retries, and messages between
+    /// nodes in manual mode, are only recorded, to be drawn when they arrive.
     pub(super) fn add_sent_messages(
         &mut self,
         context: EventContext<'_>,
@@ -183,7 +184,7 @@ impl StoryBuilder {
             && candidates.any(|it| self.topology.could_win(it, failure))
     }
 
-    /// Returns the topic of messages that are being sent, and the first row that they may join.
+    /// Returns the topic of messages that are being sent, and the topmost row that they may be added to.
     fn topic_of_sent(
         &self,
         context: EventContext<'_>,

@@ -4,10 +4,10 @@
 //! Consecutive rows about the same thing, such as one request or one election, form a *story*,
 //! which can be folded into a single row.
 //!
-//! Keeping a story together means drawing some events earlier than they happened. That is safe only if
-//! the order cannot matter, so an event moves up past another only if they involve different nodes. If two
-//! writes race at node 3, the diagram keeps their order there, and the interrupted story continues further
-//! down. In manual mode the order is the user's point, so nothing moves up.
+//! Keeping a story together means drawing some events earlier than they happened. That is safe only if the
+//! order cannot matter, so an event moves up past another only if they involve different nodes. If two writes
+//! race at node 3, the diagram keeps their order there, and the interrupted story continues further down. In
+//! manual mode the user has chosen the order, so nothing moves up.
 //!
 //! A message is *listed*, that is, given its arrow, when it is sent. A reply to a node is listed
 //! when it arrives instead, unless the message that it answers has no row.
@@ -63,7 +63,7 @@ pub struct ShownRow {
     pub row: Rc<SequenceRow>,
     /// The state of each of the row's arrows.
     pub arrow_states: Vec<ArrowState>,
-    /// Whether the story is folded, if the row stands for a whole story. Otherwise `None`.
+    /// Whether the story is folded, if this is the row that summarizes a story. `None` for an ordinary row.
     pub fold: Option<Fold>,
     /// The groups of nodes between which no message can pass, ordered by their first nodes.
     pub sides: Rc<[NodeSet]>,
@@ -124,7 +124,7 @@ pub struct CountedVotes {
     pub voters: NodeSet,
 }
 
-/// Messages that repeated those of a row and changed nothing, so they have no arrows.
+/// The number of retries that repeated a row's messages and changed nothing. They get no arrows.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Retries {
     pub messages: u32,
@@ -203,7 +203,8 @@ impl SequenceRow {
 }
 
 impl MessageGroup {
-    /// Returns `false` for a reply that was not counted although others in the row were.
+    /// Returns whether `arrow` is one of the votes counted in this row. Always `true` if the row has no
+    /// votes.
     pub fn counts(&self, arrow: &SequenceArrow) -> bool {
         let votes = self.votes.as_ref().zip(arrow.from.node());
         votes.is_none_or(|(votes, sender)| votes.voters.contains(sender))
@@ -282,8 +283,7 @@ impl Note {
     }
 }
 
-/// Returns the state of a message at `now`. A message that is no longer retained counts as
-/// delivered.
+/// Returns the state of a message at `now`. A message that the trace no longer has counts as delivered.
 pub fn arrow_state(run: &Run, id: MessageId, now: RunPosition) -> ArrowState {
     let Some(message) = run.trace().message(id.0) else {
         return ArrowState::Delivered;

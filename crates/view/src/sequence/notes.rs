@@ -203,8 +203,8 @@ impl StoryBuilder {
         }
     }
 
-    /// Adds a note outside of any story that can fold. Nodes that discard the same write share it,
-    /// unless they have acted since.
+    /// Adds the note that `node` has discarded `entry`, in a story that is never folded. Nodes that discard
+    /// the same write share one note, unless they have acted since it was added.
     fn add_discard_note(&mut self, context: EventContext<'_>, node: NodeId, entry: LogCommand) {
         let note = discard_note(NodeSet::EMPTY.with(node), entry);
         let shared = self

@@ -72,7 +72,8 @@ impl Outline {
         story.checked_sub(1).map_or(0, |last| self.entries[last].1)
     }
 
-    /// Returns the index of the oldest story that there is room to unfold.
+    /// Returns the index of the oldest story that fits on the screen unfolded, or `usize::MAX` if there is
+    /// none.
     fn first_recent(&self, builder: &StoryBuilder) -> usize {
         let sides = &builder.topology.sides;
         let current = || {
@@ -156,7 +157,8 @@ impl Story {
     }
 }
 
-/// Returns the row with a new note, if its note is about a write that is lost at the cursor.
+/// Returns a copy of the row whose note says that its write is lost, or `None` unless the row has a note
+/// about a write that is lost at the cursor.
 fn with_loss(run: &Run, row: &SequenceRow) -> Option<Rc<SequenceRow>> {
     let note = row.note()?;
     let write = note.write?;

@@ -1,4 +1,5 @@
-//! Finds the row for messages: the round that they are part of, or the one that they repeat.
+//! Finds the row that messages belong in: that of their *round*, such as one broadcast or the replies to it,
+//! or that of the messages which they repeat.
 
 use quorate_core::ids::EndpointSet;
 use quorate_core::msg;
@@ -174,8 +175,8 @@ impl StoryBuilder {
         })
     }
 
-    /// If a summary already shows all of the messages of `group`, returns the earlier instance of the
-    /// first one, and its row.
+    /// Returns the row and id of the earlier message that the first one in `group` repeats. Returns `None`
+    /// unless the detail is `Summary` and every message in `group` repeats one that is already shown.
     pub(super) fn original_of(
         &self,
         topic: StoryTopic,
@@ -251,8 +252,8 @@ impl MessageGroup {
         arriving.fold(self.senders, |all, arrow| all.with(arrow.to))
     }
 
-    /// Returns whether `other` has further replies to the same recipient, or the same message
-    /// between further nodes.
+    /// Returns whether `other` can share this row: it has further replies to the same recipient, or the same
+    /// message between other nodes.
     fn is_same_round(&self, other: &MessageGroup) -> bool {
         let is_from_node = |group: &MessageGroup| !group.senders.nodes.is_empty();
         let is_same_vote = match (&self.votes, &other.votes) {

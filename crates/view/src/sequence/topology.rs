@@ -25,7 +25,7 @@ const MAX_SEPARATE_CLIENTS: usize = 4;
 /// In a large cluster, any further sides share the lifelines of the last one.
 const MAX_SEPARATE_SIDES: usize = 3;
 
-/// The vertical line of one participant, or of several nodes that play the same part.
+/// A vertical line in the sequence diagram, which stands for one node or client, or for a group of them.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Lifeline {
     pub members: EndpointSet,

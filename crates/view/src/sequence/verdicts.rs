@@ -76,7 +76,8 @@ impl StoryBuilder {
         }
     }
 
-    /// Keeps track of the open tallies, and reports those that fail in this event.
+    /// Updates the list of open tallies in `unreported`, and adds a note for each one that fails in this
+    /// event.
     fn watch_tallies(&mut self, context: EventContext<'_>, cause: Cause) {
         let newest_first: Vec<&Tally> = context.tallies().collect();
         for tally in newest_first.into_iter().rev() {
@@ -95,7 +96,7 @@ impl StoryBuilder {
         }
     }
 
-    /// Reports the open tallies that this event leaves without a possible vote.
+    /// Adds a note for each tally in `unreported` that can get no further vote after this event.
     pub(super) fn report_stalls(&mut self, context: EventContext<'_>, cause: Cause) {
         for tally in context.trace().tallies.stalls_at(context.step) {
             if self.stop_watching(tally) {
@@ -104,7 +105,7 @@ impl StoryBuilder {
         }
     }
 
-    /// Returns whether an attempt was among the unreported ones, and removes it.
+    /// Removes the attempt of `tally` from `unreported`, and returns whether it was there.
     fn stop_watching(&mut self, tally: &Tally) -> bool {
         let mut unreported = self.unreported.iter();
         let index = unreported.position(|other| other.is_same_attempt(tally));
@@ -173,8 +174,8 @@ impl StoryBuilder {
         self.add_verdict(context, topic, cause, node, note);
     }
 
-    /// Adds a note if the marker at `index` is a new decision. Returns whether its quorum
-    /// needs no other note.
+    /// Adds a note if the marker at `index` is a new decision. Returns `true` if the caller need not add a
+    /// separate note for the quorum.
     fn add_decision(&mut self, context: EventContext<'_>, mut cause: Cause, index: usize) -> bool {
         let milestone = Milestone::of(context.run, &context.trace().markers[index]);
         let Some((node, Milestone::Decided { entry, slot })) = milestone else {
@@ -296,8 +297,8 @@ impl StoryBuilder {
         }
     }
 
-    /// Continues the story of a request at the bottom, if its timeout would otherwise seem to precede a
-    /// repair, an election or a request on another side.
+    /// Starts a new story for `request` at the bottom, if the note on its timeout would otherwise be drawn
+    /// above an earlier repair, election or request on another side.
     pub(super) fn place_timeout(&mut self, request: RequestId, at: Endpoint) {
         let topic = StoryTopic::Request(request);
         let is_overtaken = self
@@ -366,7 +367,8 @@ impl StoryBuilder {
         self.add_verdict(context, topic, Cause::default(), client, note);
     }
 
-    /// Adds a note on what `judge` has concluded, and returns the index of its story.
+    /// Adds `note`, which reports an outcome at the node or client `judge`, and returns the index of its
+    /// story. A decision, an election or a shortfall may also become the story's `verdict`.
     fn add_verdict(
         &mut self,
         context: EventContext<'_>,

@@ -17,8 +17,8 @@ use super::is_under_way;
 use crate::cluster::{message_kind, messages_since};
 use crate::outcome::Judge;
 
-/// The number of a side's most recent internal votes that are considered for display. A vote is internal if no
-/// client asked for it.
+/// The number of a side's most recent internal votes that are considered for display. An *internal vote* is
+/// an attempt that no client asked for, such as an election.
 const MAX_INTERNAL_VOTES: usize = 64;
 
 /// Returns the honest nodes' attempts for requests, since the oldest of `requests`, newest first.
@@ -115,7 +115,8 @@ impl<'a> SideTallies<'a> {
         keeps_up.then_some(count)
     }
 
-    /// Returns the tally that has changed last. An election precedes the requests that it carries over.
+    /// Returns the tally that has changed last. If an election and a request have changed in the same step,
+    /// returns the election.
     pub(super) fn latest(&self) -> Option<&'a TallyRecord> {
         let newest = [self.for_requests.first(), self.internal.first()];
         let newest = newest.into_iter().flatten().copied();
@@ -197,8 +198,9 @@ impl<'a> SideTallies<'a> {
         })
     }
 
-    /// Returns the internal vote to show. A vote that only [completes an election](Self::completes_election)
-    /// replaces that election only if it cannot commit, or waits for the user in manual mode.
+    /// Returns the attempt to show among those that no client asked for. One that only
+    /// [completes an election](Self::completes_election) replaces that election only if it cannot commit, or
+    /// waits for the user in manual mode.
     pub(super) fn internal_vote(&self) -> Option<&'a TallyRecord> {
         let vote = self.latest_internal_vote()?;
         if !self.completes_election(vote)
@@ -227,7 +229,8 @@ impl<'a> SideTallies<'a> {
         command.is_some_and(|it| it == Command::Noop || self.internal.iter().any(opened_it))
     }
 
-    /// Returns the internal vote that is under way, or else the last one that ended.
+    /// Among the attempts that no client asked for, returns the one that is under way, or else the last one
+    /// that ended.
     pub(super) fn latest_internal_vote(&self) -> Option<&'a TallyRecord> {
         let records = &self.internal;
         // The calls of a program neither win nor fail, so the latest one stands for them.

@@ -69,15 +69,16 @@ pub struct Spotlight {
     pub scenes: Vec<Scene>,
     /// The requests that the scenes are about.
     pub requests: Vec<RequestOutcome>,
-    /// The attempts on the stage, at most two per side: that of its topic, and then a rival or an ongoing election.
+    /// The attempts on the stage, at most two per side: the one for its topic, and then a competing attempt
+    /// or an ongoing election.
     pub attempts: Vec<Attempt>,
     /// An attempt on the stage and the one that explains it, which need not be among `attempts`.
     pub pair: Option<QuorumPair>,
     pub unlearned_choice: Option<UnlearnedChoice>,
     /// A vote that no client asked for and that can still succeed, whether or not a side shows it.
     pub(crate) ongoing_vote: Option<TallyView>,
-    /// The votes that a decision takes now. There are several sizes if nodes disagree about the
-    /// membership, and none if the protocol has no quorums.
+    /// The number of votes that a decision currently needs. There are several sizes if nodes disagree about
+    /// the membership, and none if the protocol has no quorums.
     pub quorum_sizes: Vec<QuorumSize>,
     /// Whether the probe has found that the cluster would answer no new write.
     pub(crate) is_cluster_blocked: bool,
@@ -122,8 +123,9 @@ impl Spotlight {
         self.requests.iter().find(|request| request.id == id)
     }
 
-    /// Pairs each of the `requests` with its progress, even if the screen does not report that progress yet.
-    /// For example, a write without a quorum in reach is already blocked while its proposals are in flight.
+    /// Returns each of the `requests` with its progress, even if the screen does not report that progress
+    /// yet. For example, a write without a quorum in reach is already blocked while its proposals are in
+    /// flight.
     pub(crate) fn foresee(
         &self,
         run: &Run,
@@ -153,7 +155,7 @@ impl Spotlight {
         }
     }
 
-    /// Removes what no node knows: the conditions of the sides, and a choice that none has learned. They would
+    /// Clears the conditions of the sides and `unlearned_choice`. No node knows these facts, and they would
     /// give away the answer to a quiz question about the next request.
     pub fn conceal_conditions(&mut self) {
         self.unlearned_choice = None;

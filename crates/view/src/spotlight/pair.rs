@@ -16,7 +16,7 @@ pub struct QuorumPair {
     /// The two attempts, the earlier one first. Of two committed values, that is the one that was committed first.
     pub counts: [Attempt; 2],
     pub relation: Relation,
-    /// The nodes that have given both rivals a vote which they may give to only one.
+    /// The nodes that have voted in both competing attempts, although they may vote in only one.
     pub double_voters: NodeSet,
     /// The later of two different writes that have raced for one slot, or that conflict.
     pub rival_write: Option<Command>,
@@ -111,7 +111,7 @@ impl QuorumPair {
         }
     }
 
-    /// Describes the conflict, or returns `None` unless both rivals have won.
+    /// Returns a label for the conflict, or `None` unless both competing attempts have won.
     pub fn conflict(&self) -> Option<LocalizedMsg> {
         let later = &self.counts[1];
         (self.relation == Relation::Conflict).then(|| match later.tally.subject {

@@ -21,7 +21,8 @@ pub(super) struct PairFinder<'a> {
 }
 
 impl<'a> PairFinder<'a> {
-    /// Returns the pair of one of the attempts `in_focus`. A conflict is preferred, and then the newest attempt.
+    /// Returns a pair that includes one of the attempts `in_focus`, the main attempts of the sides. A
+    /// conflict is preferred, and then the newest attempt.
     pub(super) fn find(&self, in_focus: impl Iterator<Item = &'a Attempt>) -> Option<QuorumPair> {
         let pairs = in_focus.filter_map(|main| Some((self.pair_of(main)?, main.step)));
         let best = pairs.max_by_key(|(pair, step)| (pair.relation == Relation::Conflict, *step));
@@ -56,7 +57,7 @@ impl<'a> PairFinder<'a> {
     }
 
     /// Pairs an election with the last commit before it, and promises with the last commit in their slot. The
-    /// nodes that are in both are why a new leader or proposer cannot lose that commit.
+    /// nodes in both quorums are the reason why a new leader or proposer cannot lose that commit.
     fn succession(&self, main: &Attempt, side: usize) -> Option<QuorumPair> {
         let subject = main.tally.subject;
         if subject.command().is_some() {
@@ -121,7 +122,7 @@ impl<'a> PairFinder<'a> {
         Some(self.contest(main, other, Relation::Conflict))
     }
 
-    /// Pairs an attempt with the rival that has come furthest.
+    /// Pairs an attempt with the competing attempt for the same term or slot that has made the most progress.
     fn rivals(&self, main: &Attempt) -> Option<QuorumPair> {
         let own = &main.tally;
         let since = self.start(own, main.step);

@@ -48,7 +48,7 @@ impl QuorumSize {
     }
 }
 
-/// Returns how many votes a decision takes now, such as 3 among five nodes.
+/// Returns how many votes a decision currently needs, such as 3 among five nodes.
 ///
 /// During a membership change, each node counts by the configuration in its own log, so the open tallies may
 /// give several sizes. Without an open tally, the committed configuration gives one. If the quorum depends on

@@ -30,7 +30,7 @@ pub struct Scene {
     pub winner: Option<NodeId>,
 }
 
-/// What a side of the network is about.
+/// What the stage and the status show for one side of the network.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Topic {
     /// The side's condition, or a cluster at rest.
@@ -181,7 +181,8 @@ impl<'a> SceneBuilder<'a> {
         is_latest.then_some(record)
     }
 
-    /// Returns a request as the topic, with its own tally, or else a `vote` that it may depend on.
+    /// Returns the topic for `request`, and the tally to show with it: its own, or else `vote`, such as an
+    /// election that it may be waiting for.
     fn request_topic(
         &self,
         request: &RequestState,
@@ -331,7 +332,8 @@ impl<'a> SceneBuilder<'a> {
         self.tallies.is_under_way(vote) || (vote.step > condition.cause.step && is_outcome)
     }
 
-    /// Returns whether a side should turn from `request` to a `vote` that no client asked for.
+    /// Returns whether a side should stop showing `request`, and show `vote`, which no client asked for,
+    /// instead.
     ///
     /// For example, a write has committed, and an election begins afterward. A pre-vote is too routine for that.
     fn gives_way(&self, request: &RequestState, vote: &TallyRecord) -> bool {

@@ -1,7 +1,7 @@
 //! The kind of a status, which scenario files assert and embedding pages receive.
 //!
-//! Its rule is documented and stable. It describes the latest requests whether or not the screen
-//! still shows them, and nothing on the screen depends on it.
+//! The rule that derives it is documented and stable. The kind describes the latest requests whether or not
+//! the screen still shows them, and nothing on the screen depends on it.
 
 use std::cmp::Reverse;
 

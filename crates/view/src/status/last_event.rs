@@ -1,4 +1,4 @@
-//! What has just happened in manual mode, where every event is the answer to a click.
+//! Reports the last event in manual mode, where the user causes every event with a click.
 
 use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
@@ -31,7 +31,8 @@ pub enum LastEvent {
         label: LocalizedMsg,
         reply: LocalizedMsg,
     },
-    /// The message has reached a node that is paused or busy. That is no event of the run.
+    /// The message has reached a node that is paused or busy, and waits there. The run records no arrival
+    /// yet.
     Queued {
         key: MessageKey,
         label: LocalizedMsg,

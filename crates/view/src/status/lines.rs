@@ -14,8 +14,8 @@ use crate::spotlight::{Scene, Topic};
 
 pub(super) const MAX_LINES: usize = 2;
 
-/// Reports what the scenes show. A violated guarantee displaces everything but a lost write, and so
-/// does the throughput of a load test.
+/// Returns a line for what each side shows, up to `MAX_LINES`. A violated guarantee, or else the state of a
+/// load test, replaces all lines except one about a lost write.
 pub(super) fn lines(
     run: &Run,
     cluster: &ClusterView,
@@ -155,7 +155,8 @@ fn request_line(request: &RequestOutcome) -> StatusLine {
     StatusLine::Request(request.clone())
 }
 
-/// Returns what keeps the cluster, or one of its nodes, from serving requests at the moment.
+/// Returns a line that says why the cluster cannot serve requests at the moment, such as an election in
+/// progress, or `None` if nothing is in the way.
 pub(super) fn obstacle(run: &Run, cluster: &ClusterView) -> Option<StatusLine> {
     let spotlight = &cluster.spotlight;
     if cluster.running_nodes().is_empty() {
@@ -170,7 +171,8 @@ pub(super) fn obstacle(run: &Run, cluster: &ClusterView) -> Option<StatusLine> {
     }
 }
 
-/// Returns the keys without a quorum, unless no key can be written.
+/// Returns the sharded keys that lack a quorum on every side. Returns `None` if there are none, or if no key
+/// can be written at all.
 pub(super) fn lost_keys(cluster: &ClusterView) -> Option<Vec<KeyReach>> {
     let shards = cluster.shards.as_ref()?;
     let lost = shards.best_reaches().filter(|reach| !reach.is_available());

@@ -1,9 +1,9 @@
 //! The status: one or two lines that answer the last action, the row of requests, and advice.
 //!
-//! [`status`] is its only source, for the app, the exports and the command line. `lines` and `remarks` choose
-//! which [outcomes](crate::outcome) to report, and `text` puts their [wordings](crate::wording) together. Until then every
-//! claim is data, which tests can check against the nodes. The screen shows the
-//! [sentence](Status::sentence) that condenses the status, and keeps the rest for those who ask.
+//! [`status`] builds it for the app, the exports and the command line. `lines` and `remarks` choose which
+//! [outcomes](crate::outcome) to report, and `text` puts their [wordings](crate::wording) together. Before
+//! that last step every claim is data, which tests can check against the nodes. The screen shows the
+//! [sentence](Status::sentence) that condenses the status, and the full status only on request.
 
 mod kind;
 mod last_event;
@@ -107,7 +107,7 @@ pub enum StatusLine {
     YourMove(NodeId),
 }
 
-/// One node asks for a new view, while the others follow `leader`.
+/// A lone call for a view change: `node` asks for the view numbered `view`, while the others follow `leader`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Dissent {
     pub node: NodeId,
@@ -134,16 +134,16 @@ pub enum Remark {
     Replies(DifferentReplies),
     InDoubt(Doubt),
     Dissent(Dissent),
-    /// The only Byzantine node has had no request to lie about.
+    /// The only Byzantine node has had no request to lie about yet.
     UntestedLiar(NodeId),
     Lied(ToldLies),
-    /// The only Byzantine node has not lied about the latest request, but it can show different faces
-    /// to two groups of nodes.
+    /// The only Byzantine node has not lied about the latest request, but it can tell these two groups of
+    /// nodes different things.
     TwoFaced {
         node: NodeId,
         groups: [NodeSet; 2],
     },
-    /// These nodes are Byzantine, and their lies do not fit in a sentence.
+    /// These nodes are Byzantine. It is used if no more specific remark applies, as when there are several.
     Liars(NodeSet),
     /// The given keys have a quorum on no side, while others can still be written, and no line says so.
     LostKeys(Vec<KeyReach>),
@@ -217,13 +217,14 @@ pub fn diagnosed_status(run: &Run) -> Status {
 }
 
 impl Status {
-    /// Returns the state that assertions, the command line and embedding pages see. It does not
-    /// depend on the order of the lines.
+    /// Returns the one-word classification, such as `Blocked`, that assertions, the command line and
+    /// embedding pages see. It does not depend on the order of the lines.
     pub fn kind(&self) -> StatusKind {
         self.kind
     }
 
-    /// Returns `true` if each line gives an outcome or the reason why there is none, and nothing that is under way.
+    /// Returns `true` if no line reports something still in progress, such as a request that is collecting
+    /// votes.
     pub fn is_settled(&self) -> bool {
         self.lines.iter().all(|line| match line {
             StatusLine::Request(request) => request.progress.activity().is_none(),
@@ -240,8 +241,9 @@ impl Status {
         severities.max().expect("a status has a line")
     }
 
-    /// Returns what may be shown before a quiz question about the run is answered. A failure, a doubt or a
-    /// side's condition is hidden even before the question is asked, because it would answer most questions.
+    /// Returns the status with everything removed that could answer a quiz question. If the question
+    /// `is_asked`, the lines are replaced by `StatusLine::Quiz`. Before that, they are also replaced if they
+    /// show a failure, a doubt or a side's condition, which would answer most questions.
     #[must_use]
     pub fn before_answer(mut self, is_asked: bool) -> Status {
         let is_telling = self.lines.iter().any(|line| {
@@ -287,7 +289,7 @@ impl Status {
         (!hidden.contains(Layer::Status) && !self.lines.is_empty()).then_some(self)
     }
 
-    /// Returns a status that consists of a stand-in `line` alone.
+    /// Returns a status that has only `line`, such as `StatusLine::Quiz`, and no requests, remarks or advice.
     #[must_use]
     pub fn replaced_by(self, line: StatusLine) -> Status {
         Status {

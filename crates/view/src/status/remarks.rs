@@ -68,7 +68,8 @@ pub(super) fn remarks(run: &Run, cluster: &ClusterView, lines: &[StatusLine]) ->
         .collect()
 }
 
-/// Returns the protocol's remark on a read that has missed an operation of its own client.
+/// Returns the protocol's note that the real system would behave differently, if `line` reports a read that
+/// has missed an earlier operation of its own client.
 fn simplification(run: &Run, line: &StatusLine) -> Option<Remark> {
     let RequestOutcome {
         id, ref progress, ..

@@ -17,9 +17,9 @@ use crate::wording::voting::{describe_election, describe_internal_vote};
 /// Who reads the sentence.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Reader {
-    /// The user gets the answer to their last action, and one next step.
+    /// The user, who is told the result of their last action and one next step.
     User,
-    /// An audience gets one clause for each side, and nothing else.
+    /// The audience of a presentation, which is shown one clause for each side, without remarks or advice.
     Audience,
 }
 
@@ -46,7 +46,7 @@ impl Clause {
 }
 
 impl Status {
-    /// Returns the sentence. Its lines are its clauses, and its advice is the next step.
+    /// Returns the sentence in `lang`. In the result, `lines` has its clauses and `advice` has the next step.
     pub fn sentence(&self, reader: Reader, lang: Lang) -> StatusText {
         let clauses = match reader {
             _ if let Some(contrast) = &self.contrast => contrast.clauses(&self.vocabulary).into(),
@@ -91,7 +91,7 @@ impl Status {
         }
     }
 
-    /// Returns whether `line` is the consequence of the last fault, which then goes without saying.
+    /// Returns whether the sentence can omit the last fault, because `line` already shows its consequence.
     fn answers_fault(&self, line: &StatusLine, conditions: &[&Condition]) -> bool {
         let has_met_request = self.last_fault.is_some_and(|fault| fault.has_met_request);
         // A fault is never why a request has succeeded.

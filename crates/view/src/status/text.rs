@@ -62,7 +62,7 @@ impl Status {
         }
     }
 
-    /// Returns the line below the others as plain text: the remarks and the advice.
+    /// Returns the remarks and the advice as one line of plain text, or `None` if there are none.
     pub fn detail(&self, lang: Lang) -> Option<String> {
         let advice = self.advice.as_ref();
         let advice = advice.map(|advice| advice.to_message(self.is_sharded));

@@ -69,7 +69,8 @@ impl Attempt {
         }
     }
 
-    /// Names both values of a conflict. The result leaves that out, since the collector knows of only one.
+    /// Returns a text that names both values, or `None` unless the outcome is a conflict. `result` names only
+    /// one, since the collector knows of only one.
     pub fn describe_conflict(&self) -> Option<LocalizedMsg> {
         let AttemptOutcome::Conflict { with } = self.outcome else {
             return None;
@@ -103,7 +104,8 @@ impl Attempt {
         }
     }
 
-    /// Qualifies a lack of votes while a repair can still remedy it. None helps a deposed leader.
+    /// Adds "so far" to `lack`, a text such as "no majority", if a repair can still bring the missing votes.
+    /// None can for a deposed leader.
     fn shortfall(&self, lack: LocalizedMsg) -> LocalizedMsg {
         let can_recover =
             self.is_open() && !self.tally.has_too_few_asked() && !self.is_collector_deposed;
@@ -227,7 +229,7 @@ impl Attempt {
         wordings
     }
 
-    /// Says what has decided a value, since the seats beside these words are too few.
+    /// Says how a value was decided although this count has too few votes.
     fn describe_other_decision(&self, by: Decider, is_collector_unaware: bool) -> Wordings {
         let Some(command) = command_name(&self.tally) else {
             return Vec::new();

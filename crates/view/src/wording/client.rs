@@ -48,8 +48,8 @@ impl ClientOutcome {
         ResultText { text, tone }
     }
 
-    /// Returns the caption for the moment at which `client` stops waiting for `command`. A write that has
-    /// succeeded has had its caption when it was decided.
+    /// Returns the caption for the moment at which `client` stops waiting for `command`. Returns `None` for a
+    /// successful write, which gets its caption when it is decided.
     pub(crate) fn caption(self, client: ClientId, command: Command) -> Option<LocalizedMsg> {
         Some(match self {
             ClientOutcome::Read { value: None, .. } => {

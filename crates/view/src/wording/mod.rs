@@ -31,7 +31,8 @@ pub type Wordings = Vec<LocalizedMsg>;
 /// A headline of a few words, such as "Blocked.", and the sentence that explains it.
 pub(crate) type Statement = (LocalizedMsg, LocalizedMsg);
 
-/// A part of the sentence above the stage. Its lead is a verdict of a few words, such as "Blocked."
+/// A part of the sentence above the stage. `lead` is a verdict of a few words, such as "Blocked.", and `body`
+/// explains it.
 pub(crate) struct Clause {
     pub severity: Severity,
     pub lead: Option<LocalizedMsg>,
@@ -45,7 +46,7 @@ pub struct ResultText {
     pub tone: Tone,
 }
 
-/// The protocol's own words.
+/// The protocol's own terms for common concepts, such as "primary" for the leader.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Vocabulary {
     /// The word for the leader, or else for the node that drives a request.

@@ -8,7 +8,7 @@ use super::votes::{counted_part, describe_votes, shortfall_reason};
 use super::{Statement, Vocabulary, request_name};
 use crate::outcome::DiscardCause;
 
-/// Whether an obstacle is that of a waiting request, or may have been removed since.
+/// The tense in which an obstacle is described: present while the request waits, and past once it has ended.
 #[derive(Clone, Copy)]
 pub(super) enum Tense {
     Present,

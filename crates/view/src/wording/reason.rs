@@ -264,7 +264,8 @@ fn describe_uncounted(
 }
 
 impl Contrast {
-    /// Returns one clause for each side. The first begins with the rule that they show.
+    /// Returns one clause for each side, the one with the quorum first. That clause begins with the general
+    /// rule that the two writes illustrate.
     pub(crate) fn clauses(&self, vocabulary: &Vocabulary) -> [Clause; 2] {
         let (write, quorum) = &self.decided;
         let decided = msg!(

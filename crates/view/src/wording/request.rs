@@ -70,7 +70,7 @@ impl RequestOutcome {
         }
     }
 
-    /// Returns what stands in place of a count if no node has counted for the request, or `None` if
+    /// Returns the result that a flowchart shows for a request whose votes no node has counted, or `None` if
     /// there is nothing to say yet.
     pub(crate) fn uncounted_result(&self, vocabulary: &Vocabulary) -> Option<ResultText> {
         let refusal = match self.progress {

@@ -11,7 +11,8 @@ use super::{Clause, Statement, Vocabulary, Wordings, sentence};
 use crate::outcome::{Condition, Severity, SideAvailability, Spread};
 
 impl Condition {
-    /// Returns what stands in place of the result of a count.
+    /// Returns the text that a flowchart shows in place of a count's result: the `title` and the `verdict`.
+    /// `role` is the protocol's word for its leader.
     pub fn wordings(&self, role: TextKey) -> Wordings {
         let title = self.title();
         let Some(verdict) = self.verdict(role) else {
@@ -175,7 +176,8 @@ pub(crate) fn describe_census(condition: &Condition) -> LocalizedMsg {
     sentence(census)
 }
 
-/// Says what a fault or repair has left of the cluster, after a clause that names it.
+/// Returns the clauses that say which sides can still serve requests. In the sentence, they follow the clause
+/// that names the fault or repair.
 pub(crate) fn describe_sides(conditions: &[&Condition], vocabulary: &Vocabulary) -> Vec<Clause> {
     let lacks_quorum =
         |it: &Condition| it.availability == SideAvailability::NoQuorum && !it.lacks_data;

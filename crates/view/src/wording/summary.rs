@@ -7,7 +7,7 @@ use crate::outcome::{Answer, RequestSummary};
 use crate::request_row::{EntryTone, RequestEntry, RequestRow};
 
 impl RequestRow {
-    /// Counts the requests that are not listed, if there are any.
+    /// Returns a label with the number of requests that are not listed, or `None` if all are listed.
     pub fn folded_label(&self) -> Option<LocalizedMsg> {
         match self.folded as u32 {
             0 => None,
@@ -27,7 +27,7 @@ impl RequestEntry {
         )
     }
 
-    /// Gives the outcome and counts the holders, such as "committed · on all 5".
+    /// Returns the outcome with the number of nodes that hold the value, such as "committed · on all 5".
     pub fn summary(&self) -> LocalizedMsg {
         if !self.unaware.is_empty() {
             return self.doubt();

@@ -85,8 +85,8 @@ pub(crate) fn describe_election(election: &TallyView, vocabulary: &Vocabulary) -
     }
 }
 
-/// Describes a vote that no client asked for. A candidate that cannot win may run beside a working leader, so
-/// the text then says that it cannot.
+/// Describes an attempt that no client asked for, such as an election. If a candidate cannot win, the text
+/// says why, since there may be a working leader at the same time.
 pub(crate) fn describe_internal_vote(view: &Attempt, vocabulary: &Vocabulary) -> LocalizedMsg {
     let (tally, need) = (&view.tally, describe_vote(view, None, vocabulary));
     if view.can_succeed() || !tally.subject.is_election() || !tally.refusers().is_empty() {
@@ -104,7 +104,8 @@ pub(crate) fn describe_internal_vote(view: &Attempt, vocabulary: &Vocabulary) ->
     msg!("status.sentences", first = need, second = shortage)
 }
 
-/// Says what a collector is waiting for. The stage has the running count.
+/// Says what a collector is waiting for, such as the number of votes that it needs. It usually omits the
+/// number so far, which the stage shows.
 pub(super) fn describe_vote(
     view: &TallyView,
     command: Option<Command>,

@@ -1,4 +1,4 @@
-//! Reasons that lie in the chains of a blockchain's nodes.
+//! Reasons that apply to blockchains: a coin that is already spent, or a longer chain.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_protocol_api::Protocol as _;

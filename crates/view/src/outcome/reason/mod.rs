@@ -27,16 +27,17 @@ pub enum Reason {
     /// A quorum was enough, so the write did not wait for the other voters, although they could have answered.
     /// The payload is their number.
     DidNotWait(u8),
-    /// The write has got its quorum while a fault kept `count` voters away.
+    /// The write has got its quorum while a fault kept `count` voters from answering.
     DidWithout {
         absence: Absence,
         count: u8,
-        /// Whether it has needed every other voter.
+        /// Whether the quorum needed the vote of every remaining voter.
         is_just_enough: bool,
     },
     /// The write had no quorum until these nodes came back and voted.
     WaitedFor(NodeSet),
-    /// This fault keeps away all voters that have not voted. The second field is their number.
+    /// All voters that have not voted yes are absent because of this kind of fault. The second field is their
+    /// number.
     OthersAbsent(Absence, u8),
     /// The quorum includes these nodes, which crashed after they had voted.
     VotersDown(NodeSet),
@@ -57,9 +58,9 @@ pub enum Reason {
     ClientCutOff { client: ClientId, node: NodeId },
     /// The client waits for a node that is paused.
     RecipientPaused { client: ClientId, node: NodeId },
-    /// This node has turned a read away, and there is no leader.
+    /// This node has answered a read with "busy", and there is no leader.
     TurnedAway(NodeId),
-    /// The request is a read, and the protocol has none.
+    /// The request is a read, and the protocol does not support reads.
     NoReads,
     /// The probe has tried every repair, and none gets the request answered.
     NoRepair,

@@ -1,4 +1,4 @@
-//! Reasons that lie in how a committed write got its quorum.
+//! Reasons that describe how a committed write got its quorum.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_protocol_api::view_model::TallyView;
@@ -10,7 +10,8 @@ use super::Reason;
 use crate::outcome::Absence;
 use crate::outcome::ballot::voting_step;
 
-/// Says whom a write has waited for, or has done without. `quorum` is the tally that committed it.
+/// Returns the reason that says which voters a write has waited for, or has committed without. `quorum` is
+/// the tally that committed it.
 ///
 /// With five nodes, a write does not wait for the slowest two. If those two are down, the other three are just
 /// enough. If three are down and one of them restarts, the write has waited for that one.

@@ -108,8 +108,8 @@ pub(super) fn taken_slot(run: &Run, request: &RequestState, last: &TallyView) ->
 
 /// Explains a request that waits for the lease of a stopped node.
 ///
-/// For example, node 1 crashes while it holds the lock, and the `worker` with the next request cannot get it yet. A
-/// leader's lease holds up nobody.
+/// For example, node 1 crashes while it holds the lock, so `worker`, the node with the next request, cannot
+/// get it yet. Returns `None` in a protocol with a leader, whose lease blocks no request.
 pub(super) fn held_lease(run: &Run, worker: NodeId) -> Option<Reason> {
     let mut holders = run.lease_countdowns().into_iter().map(|lease| lease.holder);
     let holder = holders.find(|node| *node != worker && !run.running_nodes().contains(*node))?;
