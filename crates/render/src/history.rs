@@ -43,7 +43,7 @@ pub struct Lane {
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct Bar {
-    /// The bar of an operation that its client still waits for reaches the right edge.
+    /// The rectangle of the bar. It reaches the right edge if the client is still waiting for a response.
     pub bounds: Rect,
     pub label: String,
     /// The operation can take effect at any later time, because its client knows no outcome.

@@ -1,4 +1,4 @@
-//! The legend: a small picture of each mark, drawn by the code that draws it in earnest.
+//! The legend: a small picture of each mark, drawn by the same code that draws it on the stage.
 
 use quorate_core::i18n::TextKey;
 use quorate_run::Run;

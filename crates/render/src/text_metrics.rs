@@ -55,8 +55,8 @@ pub(crate) fn first_fitting(
     })
 }
 
-/// Returns `text` with fewer and fewer details, each of which follows a comma or is in parentheses.
-/// A list of numbers is never shortened.
+/// Returns `text`, followed by ever shorter forms that drop a detail after a comma or in parentheses. For
+/// example, "Vote (late)" gives itself and "Vote". A list of numbers is never shortened.
 pub(crate) fn shortenings(text: &str) -> Vec<String> {
     let details = text
         .rmatch_indices([',', '，', '(', '（'])

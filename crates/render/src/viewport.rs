@@ -18,14 +18,15 @@ pub struct Viewport {
     pub has_replica_buttons: bool,
     /// The clients' buttons come and go, so they float beside their cards and have no room reserved.
     pub has_floating_buttons: bool,
-    /// The user is in control, so a client is drawn even if the run's plan never uses it.
+    /// Whether to draw the clients that the scenario never uses, so that the user can send
+    /// requests from them.
     pub has_unused_clients: bool,
 }
 
 /// The size, in units, that holds two sides of a partition in full. The scale is the largest at
 /// which the viewport is at least this big.
 const REFERENCE_SIZE: (f64, f64) = (620.0, 460.0);
-/// At this scale, the smallest text is 11 pixels high.
+/// The smallest scale that `from_pixels` returns. At this scale, the smallest text is 11 pixels high.
 pub(crate) const MIN_SCALE: f64 = 0.917;
 /// Lower bound on each side, so that a hidden or unmeasured stage still has a valid layout.
 const MIN_SIDE_PIXELS: f64 = 120.0;
@@ -54,8 +55,8 @@ impl Viewport {
         }
     }
 
-    /// Returns the same pixels with smaller units, unless the units are at their nominal size or
-    /// larger. `factor` is less than 1.
+    /// Returns a viewport of the same size in pixels, with its scale multiplied by `factor`, which is less
+    /// than 1. Returns `None` if the scale is 1 or more.
     pub(crate) fn zoomed_out(self, factor: f64) -> Option<Viewport> {
         (self.scale < 1.0).then(|| Viewport {
             width: self.width / factor,

@@ -17,9 +17,9 @@ use crate::layout::Disc;
 const BLOCK_ROW_RATIO: f64 = 0.6;
 /// The number of blocks to keep in view: six confirmations, and some blocks around them.
 const PREFERRED_VISIBLE_BLOCKS: f64 = 9.0;
-/// Blocks shrink below this only to make room for `MIN_VISIBLE_BLOCKS`.
+/// Blocks are not shrunk below this size to fit `PREFERRED_VISIBLE_BLOCKS`, only to fit `MIN_VISIBLE_BLOCKS`.
 const MIN_BLOCK_SIZE: f64 = 36.0;
-/// The same on a stage that is about as narrow as a phone.
+/// Replaces `MIN_BLOCK_SIZE` for a horizontal chain on a stage about as narrow as a phone.
 const MIN_NARROW_BLOCK_SIZE: f64 = 25.0;
 const MAX_NARROW_EXTENT: f64 = 450.0;
 /// The minimum number of consecutive blocks that must fit.
@@ -59,7 +59,7 @@ pub(super) struct Keyframe {
 }
 
 impl Dimensions {
-    /// `size` is that of the area which the clients leave free.
+    /// Chooses the sizes of the blocks and nodes. `size` is the width and height of the area without clients.
     pub(super) fn new(size: Point, is_vertical: bool, tree: &Blocktree) -> Dimensions {
         let (main_extent, cross_extent) = if is_vertical {
             (size.y - MARGIN, size.x)

@@ -18,9 +18,9 @@ use quorate_view::blocktree::VisibleBlock;
 pub(crate) const MAX_LANE: f64 = 1.6;
 /// Lane of a private chain.
 const PRIVATE_LANE: f64 = 1.15;
-/// Lane of the trunk while a private chain exists.
+/// Lane of the trunk, the blocks that all chains share, while a private chain exists.
 const PUBLIC_LANE: f64 = -0.5;
-/// Lane of each side of a partition in two.
+/// The distance of each side's lane from the center line, in a partition with two sides.
 const SIDE_LANE: f64 = 0.9;
 /// Minimum offset between blocks of the same height.
 const MIN_LANE_GAP: f64 = 0.85;

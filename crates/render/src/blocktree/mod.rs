@@ -65,7 +65,8 @@ impl BlockTreeLayout {
 }
 
 impl StageLayout {
-    /// Lays out the tree. With `skip_transitions`, everything is at its target position.
+    /// Places the blocks, nodes, clients and cracks of a blockchain. With `skip_transitions`, nothing is
+    /// shown in mid-animation: everything is at its final position.
     pub(crate) fn with_block_tree(mut self, tree: &Blocktree, skip_transitions: bool) -> Self {
         let (nodes, clients, tree) =
             block_tree_layout(self.viewport, tree, self.clients.len(), skip_transitions);
@@ -118,7 +119,7 @@ impl StageLayout {
     }
 }
 
-/// Returns the nodes, the clients and the blocks.
+/// Returns the places of the nodes, the clients and the blocks.
 fn block_tree_layout(
     viewport: Viewport,
     tree: &Blocktree,

@@ -18,7 +18,7 @@ use crate::text_metrics::text_width;
 
 /// With more arrows than this, they are drawn thin and without heads.
 const MAX_ARROWHEADS: usize = 400;
-/// With more events than this, none is drawn.
+/// If there are more events than this, their dots and ticks are all omitted.
 const MAX_EVENT_DOTS: usize = 1_500;
 const MAX_LABELS: usize = 120;
 /// The lifeline spacing needed to fit labels between the lines.

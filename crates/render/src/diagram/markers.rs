@@ -40,7 +40,7 @@ impl DiagramPainter<'_> {
     }
 }
 
-/// Each kind of marker has a distinct shape.
+/// Draws the symbol for a kind of marker, with a radius of about `r`. Each kind has a distinct shape.
 pub(super) fn draw_symbol(picture: &mut Picture, kind: MarkerKind, position: Point, r: f64) {
     let strokes = |picture: &mut Picture, color, segments: &[[f64; 4]]| {
         for [x, y, to_x, to_y] in segments {

@@ -134,7 +134,7 @@ impl Diagram {
 }
 
 impl MessageArrow {
-    /// Returns `None` if the arrow is entirely outside the window.
+    /// Clips a message's arrow to `window`. Returns `None` if the arrow is entirely outside it.
     fn new(
         message: MessageEdge,
         lifelines: &Lifelines,

@@ -16,7 +16,7 @@ pub struct SingleLine {
 }
 
 impl SingleLine {
-    /// Draws a timeline. Its fault bands have no labels, which the markers would cover.
+    /// Draws a timeline. Faults are tinted but not labeled, because the markers would cover the labels.
     pub fn new(timeline: Timeline, (width, height): (f64, f64), window: TimeWindow) -> SingleLine {
         let line = Lifelines::single((width, height));
         let on_line = |x| point(x, height / 2.0);

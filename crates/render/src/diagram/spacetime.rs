@@ -7,7 +7,7 @@ use quorate_view::Arrow;
 use super::timescale::TimeWindow;
 use crate::geometry::{Point, point};
 
-/// The positions of the lifelines.
+/// The positions of the timeline's horizontal lines, one for each client and node.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Lifelines {
     pub nodes: usize,
@@ -29,14 +29,14 @@ pub(crate) const BAND_HEIGHT: f64 = 7.0;
 const HEADER_HEIGHT: f64 = 32.0;
 /// Space below the lifelines for the time axis.
 pub(crate) const FOOTER_HEIGHT: f64 = 23.0;
-/// Lifelines farther apart than this are hard to follow.
+/// The largest distance between two lifelines. Lines that are farther apart are hard to follow.
 const MAX_PITCH: f64 = 96.0;
 /// Space to the left of the lifelines for their names.
 const NAME_WIDTH: f64 = 86.0;
 const MIN_NAME_PITCH: f64 = 11.5;
 
 impl Lifelines {
-    /// Returns one line in the middle, which all participants share.
+    /// Returns the geometry of the timeline: a single lifeline, centered vertically.
     pub fn single((width, height): (f64, f64)) -> Lifelines {
         Lifelines {
             nodes: 1,

@@ -28,9 +28,9 @@ pub struct Animation {
     captions: Rc<[Caption]>,
     context: ExportContext,
     pace: Pace,
-    /// The latest diagnosis, and the state that it is for.
+    /// The probe's latest diagnosis, cached with the key of the state that it describes.
     diagnosis: Option<(ProbeCacheKey, Diagnosis)>,
-    /// The time of the last caption that has had its rest.
+    /// The simulated time of the last caption for which the animation has already paused.
     read_caption_at: Option<Micros>,
     is_finished: bool,
 }
@@ -43,7 +43,7 @@ pub struct AnimationFrame {
 }
 
 impl Animation {
-    /// Plays `span` of a run that is at its start, and rests at each of the `captions`.
+    /// Creates an animation of `span` that pauses at each of the `captions`. `run` must be at its start.
     pub fn new(
         mut run: Run,
         span: TimeSpan,
@@ -108,7 +108,8 @@ impl Animation {
         )
     }
 
-    /// Returns the time to read the caption, unless an earlier frame has given it.
+    /// Returns how long to pause so that the current caption can be read, and marks it as read. Returns 0 if
+    /// there is no caption, or it has been read already.
     fn take_reading_ms(&mut self) -> f64 {
         let caption = self.caption();
         let Some(new) = caption.filter(|caption| Some(caption.at) != self.read_caption_at) else {

@@ -11,7 +11,7 @@ use crate::diagram::timescale::TimeWindow;
 use crate::diagram::{Diagram, DiagramConfig, DiagramOptions};
 use crate::picture::Picture;
 
-/// Chosen so that all text is at least 20 pixels high on a slide 1,200 pixels wide.
+/// The picture's width, chosen so that all text is at least 20 pixels high on a slide 1,200 pixels wide.
 const WIDTH: f64 = 720.0;
 /// The distance between lifelines.
 const LIFELINE_SPACING: f64 = 52.0;

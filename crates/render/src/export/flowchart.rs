@@ -64,7 +64,7 @@ struct Graph<'a> {
     lang: Lang,
     /// The declarations of boxes and subgraphs.
     statements: Vec<String>,
-    /// Each edge, with its color if something has passed over it.
+    /// The Mermaid statement of each edge, with its color unless it keeps the default one.
     edges: Vec<(String, Option<ColorToken>)>,
     /// Each fill that is used, with the boxes that have it.
     classes: Vec<(Fill, Vec<String>)>,
@@ -147,7 +147,7 @@ impl Graph<'_> {
         self.add_box(id, ["[", "]"], lines.into_iter().flatten(), fill);
     }
 
-    /// `counts` has the count of the node's side, if there is one.
+    /// Adds the diamond of a node. `counts` holds the count shown on the node's side, if there is one.
     fn add_node(&mut self, node: &NodeDetail, counts: &[&Count]) {
         let look = self.cluster.node_look(node, counts);
         let remark = match node.status {

@@ -10,7 +10,7 @@ use quorate_run::Run;
 use quorate_view::cluster_view;
 use quorate_view::sequence::{ArrowState, Lifeline, MessageGroup, RowContent, Sequence, ShownRow};
 
-/// Longer diagrams are unreadable, and Mermaid refuses to render them.
+/// The most arrows and notes in a diagram. Longer ones are unreadable, and Mermaid refuses to render them.
 const MAX_STATEMENTS: usize = 400;
 
 /// Returns a sequence diagram. If it has too many rows, the oldest are omitted.
@@ -52,8 +52,9 @@ pub fn sequence_diagram(Sequence { lifelines, rows }: &Sequence, lang: Lang) -> 
     lines.join("\n    ") + "\n"
 }
 
-/// Returns one statement per pair of lifelines and state. Mermaid has no broadcasts, so each repeats
-/// the label. The votes and retries are added to the last one that counted.
+/// Returns the Mermaid arrows for one row of messages: one per sender's lifeline, recipient's lifeline and
+/// delivery state. Each repeats the label, since Mermaid has no broadcasts. Only the last arrow that counted
+/// also states the votes and retries.
 fn message_statements(
     lifelines: &[Lifeline],
     shown: &ShownRow,

@@ -29,7 +29,8 @@ use crate::picture::{Picture, Theme};
 pub enum ExportFormat {
     /// The messages, as a Mermaid `sequenceDiagram`.
     Sequence,
-    /// The flowchart at the cursor, as a Mermaid `graph`. A protocol without one has its phases.
+    /// The flowchart at the cursor, as a Mermaid `graph`. For a protocol without a flowchart, this is a chain
+    /// of its phases.
     Flowchart,
     /// The space-time diagram, as SVG.
     Diagram,
@@ -72,7 +73,7 @@ pub struct RenderOptions {
     pub pending_quiz_at: Option<Micros>,
     /// The layers to leave out, such as those that would give away the answer to a question.
     pub withheld: Layers,
-    /// Whose count the flowchart shows.
+    /// The user's choice of what to put in the spotlight, which decides the count that is shown.
     pub choice: UserChoice,
 }
 

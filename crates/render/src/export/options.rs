@@ -204,7 +204,7 @@ pub struct ExportContext {
     pub pending_quiz_at: Option<Micros>,
     /// The layers that would give away the answer to a question, or the solution of an exercise.
     pub withheld: Layers,
-    /// How far a GIF, which simulates a run of its own, may go beyond what has been simulated.
+    /// The time up to which a GIF may play, even if the run on screen has not been simulated that far.
     pub animation_end: Option<Micros>,
 }
 
@@ -294,8 +294,10 @@ impl ExportOptions {
     }
 }
 
-/// Serializes the run as a scenario file whose schedule includes the user's manual actions. Only
-/// an unchanged run keeps what `source_file` says about it.
+/// Serializes the run as a scenario file whose schedule includes the user's manual actions.
+///
+/// The title comes from `source_file`. Its description, captions, question and known failure are kept only if
+/// the scenario is unchanged.
 pub fn scenario_text(
     run: &Run,
     source_file: Option<&ScenarioFile>,

@@ -16,7 +16,7 @@ use crate::stage::StageFrame;
 use crate::text_metrics::text_width;
 use crate::viewport::Viewport;
 
-/// Chosen so that all text is at least 18 pixels high on a slide 1,200 pixels wide.
+/// The picture's width, chosen so that all text is at least 18 pixels high on a slide 1,200 pixels wide.
 const WIDTH: f64 = 800.0;
 const HEIGHT: f64 = 440.0;
 /// Height of the status area below the stage.

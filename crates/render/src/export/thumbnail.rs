@@ -1,4 +1,4 @@
-//! Draws the stage small enough for a card, without the text that could not be read there.
+//! Draws a thumbnail of the stage. Text that would be too small to read is replaced by faint bars.
 
 use quorate_core::i18n::Lang;
 use quorate_run::Run;
@@ -21,7 +21,7 @@ const VIEWPORT: Viewport = Viewport {
     height: HEIGHT,
     ..STAGE_VIEWPORT
 };
-/// A card shows the picture at about 60%, where this size is still legible.
+/// The smallest font size that is kept. It is still legible when the thumbnail is shown at about 60%.
 const MIN_FONT_SIZE: f64 = 15.0;
 const BAR_HEIGHT: f64 = 5.0;
 const BAR_OPACITY: f64 = 0.25;

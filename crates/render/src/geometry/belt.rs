@@ -1,5 +1,5 @@
-//! The outline of some circles among others, like a belt around pulleys: it is stretched around its
-//! members, and bends inward where it would touch one of the others.
+//! Computes an outline that encloses some circles and avoids the others, such as the band around a quorum.
+//! Like a belt around pulleys, it is stretched around its members and bends inward to pass the others.
 
 use std::f64::consts::TAU;
 
@@ -24,7 +24,7 @@ pub(crate) struct Circles<'a> {
     pub r: f64,
 }
 
-/// Returns a polygon that contains all `members` and no part of the `others`, if a belt can do that.
+/// Returns a polygon that contains all `members` and no part of the `others`, or `None` if it finds none.
 pub(crate) fn around(members: Circles, others: Circles) -> Option<Vec<Point>> {
     let pulley = |center| Pulley {
         center,

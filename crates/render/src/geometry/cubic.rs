@@ -32,7 +32,7 @@ impl CubicBezier {
         self.segment_lengths().sum()
     }
 
-    /// Returns the unit vector in which the curve arrives.
+    /// Returns the direction of the curve at its end, as a unit vector.
     pub(crate) fn heading(self) -> Point {
         (self.end() - self.0[2]).normalize()
     }

@@ -15,8 +15,8 @@ pub enum CutEffect {
     Links(Vec<(Endpoint, Endpoint)>),
 }
 
-/// A line partitions a side if it crosses more than this fraction of the links between the nodes on
-/// its left and those on its right. It need not be drawn with care, even through a hundred nodes.
+/// A line partitions a side if it crosses more than this fraction of the links between the nodes on its left
+/// and those on its right. The fraction is below 1 so that a roughly drawn line is enough.
 const PARTITION_FRACTION: f64 = 0.66;
 
 /// Interprets a line drawn across the stage, on which `links` are visible.
@@ -46,8 +46,8 @@ pub fn cut_effect(
     }
 }
 
-/// Returns the smaller of the two parts into which a line divides `nodes`, or none if it does not
-/// reach far enough.
+/// Returns the smaller of the two groups into which a line divides `nodes`. Returns the empty set unless the
+/// line crosses more than `PARTITION_FRACTION` of the links between them.
 fn split_off(layout: &StageLayout, nodes: NodeSet, [from, to]: [Point; 2]) -> NodeSet {
     let center = |node: NodeId| layout.nodes[node.index()].center;
     let is_left = |node: &NodeId| (to - from).cross(center(*node) - from) > 0.0;

@@ -81,7 +81,8 @@ fn message_at(
     .map(HitTarget::Message)
 }
 
-/// In the flowchart, the collector's box stands for its node as well.
+/// Returns the nearest node within `tolerance`. In a flowchart, a hit on the collector's box
+/// selects its node.
 fn node_at(layout: &StageLayout, pointer: Point, tolerance: f64) -> Option<HitTarget> {
     let distance = |node: NodeId, disc: &Disc| match layout.diamond(node) {
         Some(size) => size.distance(disc.center, pointer),

@@ -1,8 +1,9 @@
-//! Places the counts and the cards of a ring or of the logs.
+//! Places the counts and the cards in the ring and log layouts. A *card* is a box about a whole
+//! side, such as its condition.
 //!
-//! Each side reserves a [`CardArea`], so that there is always room for them. A count leaves that area to
-//! stand beside its collector if it finds a free place there. That place depends only on the collector
-//! and on the other counts, so a count stays put while its votes arrive.
+//! Each side reserves a [`CardArea`], so that there is always room for them. A count moves from that area to
+//! a place beside its collector if one is free. That place depends only on the collector and on the other
+//! counts, so a count stays put while its votes arrive.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_view::count::Count;
@@ -14,19 +15,19 @@ use super::count::CountAreas;
 use super::{CARD_HEIGHT, CardArea, Disc, GAP, StageLayout};
 use crate::geometry::{Point, Rect, distance_to_segment, point, polygon_contains};
 
-/// The card of the keys and two counts.
+/// The most boxes in a card area when keys are sharded: the card that counts their replicas, and two counts.
 const MAX_CARDS: usize = 3;
-/// The widths that a count tries beside its collector.
+/// The widths that are tried for a count beside its collector, in order of preference.
 const COUNT_WIDTHS: [f64; 2] = [270.0, 212.0];
-/// In a larger ring, the counts stay in their area.
+/// In a ring with more nodes than this, the counts stay in their card area.
 pub(super) const MAX_NODES_WITH_NEAR_COUNTS: u8 = 16;
 /// The space that a count leaves around the nodes, for a band.
 const BAND_CLEARANCE: f64 = 17.0;
-/// The distance between the places that a count tries, and their number along each axis.
+/// The distance between the candidate places for a count beside its collector.
 const SEARCH_STEP: f64 = 12.0;
 const SEARCH_STEPS: (u8, i8) = (16, 13);
 
-/// A count beside the nodes.
+/// The position of a count in the ring or log layout.
 #[derive(Clone, PartialEq, Debug)]
 pub struct CountPlace {
     /// The index into [`ClusterView::counts`].
@@ -37,12 +38,12 @@ pub struct CountPlace {
     pub routing: Routing,
 }
 
-/// What a card says.
+/// The kinds of card, a box on the stage with information about a whole side.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Card {
     /// The requests per second of a load test.
     Throughput,
-    /// The replicas of each key on the side with this index.
+    /// How many replicas of each sharded key the side with this index can reach.
     Keys(usize),
     /// The condition or the refused write of the side with this index.
     Condition(usize),
@@ -87,9 +88,10 @@ impl StageLayout {
         }
     }
 
-    /// Places the cards of an area that `counts` want to share, and returns the places that are left to those.
-    /// If there is room for only one card, the keys give way to a count, since the status names the keys
-    /// without a quorum.
+    /// Places the cards in `area`, and returns the places that are left for up to `counts` counts.
+    ///
+    /// If only one box fits, a count takes priority over the card of the sharded keys, since the status
+    /// already names the keys without a quorum.
     fn divide_card_area(
         &mut self,
         cluster: &ClusterView,
@@ -132,7 +134,8 @@ impl StageLayout {
         places
     }
 
-    /// Returns a place for the count of each collector. They keep the `reserved` ones unless all find another.
+    /// Returns a place beside each of the `collectors` for its count. Returns the `reserved` places instead
+    /// if the ring is large, or if any count finds no free place.
     fn count_places(
         &self,
         area: CardArea,
@@ -226,8 +229,8 @@ impl StageLayout {
     }
 }
 
-/// Returns where the line from a collector ends: at the `seats` of its count, or below the count if it would have
-/// to cross the words on its way up.
+/// Returns the end of the line from a collector to its count. It is at the `seats`, or at the count's bottom
+/// edge if the collector is below it, so that the line crosses no text.
 fn tether_end(collector: Point, count: Rect, seats: Rect) -> Point {
     let end = seats.clamp(point(collector.x, seats.center().y));
     if collector.y > count.bottom() {
@@ -237,7 +240,7 @@ fn tether_end(collector: Point, count: Rect, seats: Rect) -> Point {
     }
 }
 
-/// Returns whether a line is flat enough not to be taken for a link.
+/// Returns whether a line is close enough to horizontal that it will not be mistaken for a network link.
 fn is_flat(from: Point, to: Point) -> bool {
     (to.y - from.y).abs() < 1.5 * (to.x - from.x).abs()
 }

@@ -10,14 +10,14 @@ use super::places::stack_near;
 use super::{CardArea, Disc, GAP, MAX_MESH_NODES, StageLayout};
 use crate::geometry::{QuadBezier, Rect, point};
 
-/// More clients than this stay at the top of their column.
+/// The most clients on one side that are placed level with their nodes. More stay at the top of their column.
 const MAX_LEVEL_CLIENTS: usize = 3;
 const CARD_WIDTH: f64 = 172.0;
 /// The distance between a client and the ring, as far as its column allows. A request's pill fits on it.
 const LINE_LENGTH: f64 = 112.0;
 /// The space that a client's line needs beside a node that it passes.
 const LINE_CLEARANCE: f64 = 12.0;
-/// The number of counts for which the clients must leave room: those of a pair.
+/// The number of counts for which the clients must leave room: two, so that a pair can be shown.
 const RESERVED_COUNTS: usize = 2;
 
 /// The line between a client and the node that it has contacted last.
@@ -128,7 +128,7 @@ impl StageLayout {
         lines.flat_map(|line| self.line_bounds(line.client, line.node))
     }
 
-    /// Returns boxes that cover the lines that the clients would have to their first nodes.
+    /// Returns boxes that cover the line from each client to the node that it contacts first, drawn or not.
     pub(super) fn home_line_bounds(&self) -> impl Iterator<Item = Rect> {
         let homes = self.homes.iter();
         homes.flat_map(|(client, node)| self.line_bounds(*client, *node))
@@ -142,7 +142,7 @@ impl StageLayout {
     }
 }
 
-/// Returns whether a level line from `node` to `column` passes the other nodes of the `ring`.
+/// Returns whether a horizontal line from `node` to `column` stays clear of the other nodes of the `ring`.
 pub(super) fn faces_column(node: Disc, ring: &[Disc], column: Rect) -> bool {
     let line = Rect::from_corners(node.center, point(column.center().x, node.center.y));
     let mut others = ring.iter().filter(|other| **other != node);

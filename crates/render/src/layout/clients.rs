@@ -1,8 +1,9 @@
-//! Places clients: cards for the first two or three of a group, and chips for the rest.
+//! Places clients. The first two or three of a group get a *card*, a box with two lines of text, and the rest
+//! get a *chip*, a box with one line.
 //!
-//! A card's Write and Read buttons are HTML elements laid over the stage. It has room for them, unless
-//! they are hidden most of the time. They then float beside it. **Let it time out** is always inside the card, so
-//! that it covers nothing. It replaces the other buttons, or else the card's text makes way for it.
+//! The Write and Read buttons are HTML elements laid over the stage. A card reserves room for them, unless
+//! they are hidden most of the time, in which case they float beside it. The **Let it time out** button is
+//! always inside the card, so that it covers nothing. It replaces the other buttons, or else some text.
 
 use quorate_core::ids::ClientId;
 
@@ -21,9 +22,9 @@ const TEXT_WIDTH: f64 = 190.0;
 const MIN_TEXT_WIDTH: f64 = 140.0;
 /// The width of Write and Read, with their padding.
 const BUTTONS_WIDTH: f64 = 128.0;
-/// The narrowest card that has those two beside its text.
+/// The narrowest card that has the Write and Read buttons beside its text.
 pub(super) const MIN_WIDE_CARD_WIDTH: f64 = MIN_TEXT_WIDTH + BUTTONS_WIDTH;
-/// The width of four buttons in one row, and in two.
+/// The width of Write, Read and their two buttons for choosing replicas, when in one row and in two rows.
 const REPLICA_BUTTONS_WIDTHS: (f64, f64) = (310.0, 170.0);
 const BUTTON_HEIGHT: f64 = 30.0;
 const FLOATING_BUTTON_HEIGHT: f64 = 22.0;
@@ -34,7 +35,7 @@ const PREFERRED_CHIP_WIDTH: f64 = 84.0;
 const CHIP_GAP: f64 = 4.0;
 /// The width that a chip keeps for its letter beside **Let it time out**.
 const LETTER_WIDTH: f64 = 18.0;
-/// The space around that button in a card that has no room reserved for it.
+/// The space around **Let it time out** in a card that has no room reserved for buttons.
 const TIME_OUT_PADDING: f64 = 2.5;
 
 impl Viewport {
@@ -171,7 +172,8 @@ impl StageLayout {
         text.or_else(|| Some(self.client_areas(client)?.0))
     }
 
-    /// Returns the place of **Let it time out**, unless the held client's card has buttons for it to replace.
+    /// Returns the bounds of the **Let it time out** button during a hold. Returns `None` if no client is
+    /// held, or if its card has other buttons, whose place the button then takes.
     pub fn time_out_button(&self) -> Option<Rect> {
         self.held_areas().map(|(_, button)| button)
     }
@@ -211,7 +213,8 @@ impl StageLayout {
         ))
     }
 
-    /// Returns whether a client's floating buttons have found no place but on its card.
+    /// Returns whether a client's floating buttons overlap its card, because there is no free
+    /// place beside it.
     pub fn are_buttons_on_card(&self, client: ClientId) -> bool {
         let card = self.clients.get(&client);
         let places = card.filter(|_| self.viewport.has_floating_buttons);

@@ -4,15 +4,15 @@
 use crate::geometry::{Point, Rect, point};
 
 const HEADING_HEIGHT: f64 = 19.0;
-/// The heights of no, one and two rows of seats, of the detail's own line, and of the result. They shrink
-/// alike in a lower count.
+/// The height of the seats, indexed by their number of rows. This and the two heights below are scaled down
+/// together if the count is too short for them.
 const SEATS_HEIGHTS: [f64; 3] = [0.0, 40.0, 54.0];
 const DETAIL_HEIGHT: f64 = 23.0;
 const RESULT_HEIGHT: f64 = 30.0;
 /// The least room for the words on either side of the seats, and their share of the width if that is more.
 const MIN_INLINE_MARGIN: f64 = 88.0;
 const INLINE_MARGIN_SHARE: f64 = 0.2;
-/// The room for a label on either side of two rows, if the detail has its own line.
+/// The room for a label on either side of two rows of seats, if the detail is on a line of its own.
 const WRAPPED_MARGIN: f64 = 56.0;
 /// More seats than this do not make a count wider.
 const MAX_ROOMY_SEATS: usize = 12;
@@ -20,7 +20,7 @@ const MAX_ROOMY_SEATS: usize = 12;
 const MIN_INLINE_PITCH: f64 = 27.0;
 /// The preferred room for the words on either side of the seats.
 const PREFERRED_MARGIN: f64 = 116.0;
-/// The margin of the plate on which the seats keep their colors, whatever lies behind the count.
+/// The padding of the *plate*, the opaque background behind a row of seats.
 const PLATE_PADDING: f64 = 3.0;
 const SEAT_GAP: f64 = 5.0;
 /// The largest distance between two seats.
@@ -29,8 +29,9 @@ const MAX_PITCH: f64 = 38.0;
 const MIN_ROUND_PITCH: f64 = 13.0;
 const MAX_BAR_HEIGHT: f64 = 20.0;
 
-/// The parts of a count. It has two rows: the seats between the detail and the threshold, and the result.
-/// Where that is too wide, the detail and the threshold wrap into a line below the seats.
+/// The areas of a count's heading, seats, *detail* ("3 of 5 votes"), *threshold* ("needs 4") and result. The
+/// seats are between the detail and the threshold, with the result below. If that is too wide, the count is
+/// *wrapped*: the detail and the threshold move to a line below the seats.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct CountAreas {
     pub heading: Option<Rect>,
@@ -57,7 +58,8 @@ pub struct SeatPlaces {
 }
 
 impl CountAreas {
-    /// Returns the areas of a count on a card. It wraps, so that a line can lead to its seats.
+    /// Returns the areas of a count with a heading, as in the ring and log layouts. It is always wrapped, so
+    /// that the line from the collector can reach the seats without crossing text.
     pub fn with_heading(bounds: Rect) -> CountAreas {
         let (heading, body) = bounds.split_top(HEADING_HEIGHT);
         CountAreas {

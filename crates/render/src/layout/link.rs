@@ -12,7 +12,7 @@ const MIN_BEND: f64 = 4.0;
 const MAX_BEND: f64 = 12.0;
 /// The bends that a link may take to get past other nodes, as fractions of its length.
 const DETOURS: [f64; 6] = [0.0, 0.06, 0.12, 0.18, 0.25, 0.33];
-/// Among more nodes than this, there is no way past them.
+/// In a cluster with more nodes than this, links do not bend to avoid other nodes.
 const MAX_DETOUR_NODES: usize = 16;
 /// The space that a marker needs between its center and a node or client.
 const CLEARANCE: f64 = 8.0;
@@ -62,8 +62,8 @@ impl StageLayout {
         link.is_some_and(|curve| self.passes_others(curve, allowed.union(ends), 0.0))
     }
 
-    /// Returns the path of a message. It keeps to the left of its link, so that the two directions
-    /// never overlap, unless the link has a line of its own.
+    /// Returns the path of a message. If its link is drawn as a line anyway, the message follows that line.
+    /// Otherwise it curves to the left, so that the two directions never overlap.
     pub(crate) fn message_path(&self, from: Endpoint, to: Endpoint) -> Option<QuadBezier> {
         if from == to {
             let center = self.position(from)?;
@@ -172,7 +172,7 @@ impl StageLayout {
         }
     }
 
-    /// Returns the flattest curve that touches no other node or client and stays in its region.
+    /// Returns the least curved path that touches no other node or client and stays in its region, if any.
     fn detour(&self, from: Endpoint, to: Endpoint, straight: QuadBezier) -> Option<QuadBezier> {
         if self.nodes.len() > MAX_DETOUR_NODES {
             return None;

@@ -13,9 +13,9 @@ use crate::viewport::{MIN_SCALE, Viewport};
 const MIN_HEIGHT_PX: u16 = 240;
 const MAX_HEIGHT_PX: u16 = 560;
 const HEIGHT_STEP_PX: usize = 10;
-/// Values and notes are worth a stage of this height, but no higher one.
+/// The greatest height that is requested just to make room for the nodes' values and notes.
 const MAX_HEIGHT_FOR_WORDS_PX: f64 = 480.0;
-/// The height for a block tree, whose picture changes with every block, and for what fits no height.
+/// The height used for a block tree, whose picture changes with every block, and when no height is legible.
 const DEFAULT_HEIGHT_PX: f64 = 400.0;
 /// The smallest node that a finger can hit, in a cluster of up to [`MAX_FULL_SIZE_NODES`]. The nodes of a larger
 /// cluster share the same area.
@@ -34,8 +34,8 @@ enum Legibility {
     Notes,
 }
 
-/// Returns the height in pixels from which on `cluster` is legible. `viewport_at` returns the stage's
-/// viewport for a height.
+/// Returns the least stage height, in pixels, at which `cluster` is legible. `viewport_at` returns the
+/// stage's viewport for a given height.
 pub fn min_height_px(
     viewport_at: impl Fn(f64) -> Viewport,
     arrangement: Arrangement,

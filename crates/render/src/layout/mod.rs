@@ -48,7 +48,8 @@ const GAP: f64 = 8.0;
 pub(crate) const MIN_VALUE_RADIUS: f64 = 22.0;
 /// The largest group of nodes whose links are all drawn.
 pub(crate) const MAX_MESH_NODES: u8 = 9;
-/// In a larger flowchart, the pills and chips of a broadcast would cover each other.
+/// In a flowchart with more nodes than this, messages are small markers, because the pills and chips of a
+/// broadcast would cover each other.
 const MAX_DIAMONDS_WITH_TOKENS: usize = 15;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -72,7 +73,7 @@ impl Arrangement {
         }
     }
 
-    /// A protocol without a flowchart has rings instead.
+    /// Returns this arrangement, or `Ring` if it is `Flow` and the protocol has no flowchart.
     fn available_for(self, cluster: &ClusterView) -> Arrangement {
         match self {
             Arrangement::Flow if cluster.flow.is_none() => Arrangement::Ring,
@@ -105,7 +106,7 @@ pub struct StageLayout {
     pub notes: Vec<Option<Rect>>,
     /// The box of each client that is drawn.
     pub clients: BTreeMap<ClientId, Rect>,
-    /// The node beside which each client stands.
+    /// The node that each client contacts first, and near which it is placed.
     homes: BTreeMap<ClientId, NodeId>,
     pub(crate) client_lines: Vec<ClientLine>,
     /// The links that are drawn because they are slow, lossy or cut, in ascending order.
@@ -116,7 +117,7 @@ pub struct StageLayout {
     pub regions: Vec<Rect>,
     /// The regions that are tinted, to set them off from their neighbors.
     pub shaded: Vec<Rect>,
-    /// The ends of the lines that no message can cross.
+    /// The two ends of each crack, the line between two sides of a partition.
     pub cracks: Vec<[Point; 2]>,
     /// The index and the bounds of each data center, or of each of its parts in a partition.
     pub datacenters: Vec<(usize, Rect)>,
@@ -126,15 +127,16 @@ pub struct StageLayout {
     /// The counts beside the nodes. A flowchart has its own places for them.
     pub counts: Vec<CountPlace>,
     pub cards: Vec<(Card, Rect)>,
-    /// The Byzantine nodes, whose messages never recede.
+    /// The Byzantine nodes. Their messages stay prominent even while a count has the attention.
     pub(crate) liars: NodeSet,
-    /// The write that has the color of a rival.
+    /// The write that competes with another in the spotlight's pair. Its proposals are drawn in
+    /// the rival's color.
     pub(crate) rival_write: Option<Command>,
     /// Groups of nodes that are too small for labels, each with the place of its summary.
     pub summaries: Vec<(NodeSet, Rect)>,
     /// The rings that are too large for straight links, each with its center.
     large_rings: Vec<(NodeSet, Point)>,
-    /// One for each side that is shown in full, if the quorums are the lines of a grid.
+    /// If the quorums are rows and columns of a grid, the grid of each side that is shown in full.
     pub grids: Vec<Grid>,
     pub flow: Option<FlowLayout>,
     pub log_grid: Option<LogGrid>,
@@ -149,10 +151,12 @@ pub struct StageLayout {
     has_tokens: bool,
     /// Every node counts the votes of all others.
     is_count_shared: bool,
-    /// The voters hold a proposed value back until they learn its outcome.
+    /// Whether a proposed value is tentative until its outcome is known, and so is shown as in "x = 7?". This
+    /// is false for protocols with read quorums.
     pub(crate) has_tentative_values: bool,
     hidden_layers: Layers,
-    /// The height that a card of a count, of the load or of the keys needs. It is 0 if there can be none.
+    /// The height reserved for a box that shows a count, a load test's throughput or the replicas of sharded
+    /// keys. It is 0 if the run has no such boxes.
     card_height: f64,
 }
 
@@ -259,7 +263,7 @@ impl StageLayout {
         }
     }
 
-    /// Falls back on rings if the arrangement does not fit.
+    /// Places the nodes and clients in `arrangement`, or in rings if that does not fit.
     fn arrange(mut self, arrangement: Arrangement) -> StageLayout {
         let blank = StageLayout {
             arrangement,
@@ -276,7 +280,8 @@ impl StageLayout {
         })
     }
 
-    /// Adapts the layout to the cluster's latest state.
+    /// Updates the parts that change with events, such as the counts, the cards, the clients' lines and the
+    /// log columns. The nodes and clients do not move.
     pub fn focus_on(&mut self, cluster: &ClusterView) {
         for chart in self.flow.iter_mut().flat_map(|flow| &mut flow.charts) {
             chart.routing = cluster.chart_routing(chart.side).unwrap_or_default();
@@ -321,7 +326,8 @@ impl StageLayout {
         }
     }
 
-    /// Returns whether the votes of every node to every other are drawn. A flowchart has only those of one count.
+    /// Returns whether all-to-all votes are drawn, as they are when every node keeps its own count. A
+    /// flowchart shows only the votes of one count.
     pub(crate) fn has_crossing_votes(&self) -> bool {
         self.is_count_shared && self.flow.is_none()
     }
@@ -364,8 +370,8 @@ impl StageLayout {
         region.unwrap_or(self.viewport.bounds())
     }
 
-    /// Returns whether a node's election timer is drawn long before it expires. A flowchart has the timers
-    /// only while nothing else can happen, which is until there is a candidate.
+    /// Returns whether a node's election timer is drawn even when it is not about to expire. In a small
+    /// cluster, it is on a ring, and in a flowchart while the node's side has no leader or candidate.
     pub(crate) fn shows_timer(&self, node: NodeId) -> bool {
         let has_place = self.arrangement == Arrangement::Ring
             || self.flow.is_some() && self.leaderless.contains(node);
@@ -403,7 +409,7 @@ impl StageLayout {
             .collect()
     }
 
-    /// Returns the nodes side by side, followed by the services that reach several sides.
+    /// Returns all nodes, sorted by their side. The services that reach several sides come last.
     fn nodes_by_side(&self) -> Vec<NodeId> {
         let mut nodes: Vec<NodeId> = NodeSet::all(self.nodes.len() as u8).iter().collect();
         nodes.sort_by_key(|node| self.side_of((*node).into()).unwrap_or(usize::MAX));

@@ -1,4 +1,5 @@
-//! The places that are reserved for a node's outer note, and for counts and cards.
+//! The places reserved for counts, for cards, and for a node's *outer note*, the label below it for text that
+//! does not fit inside.
 
 use std::cmp::Reverse;
 
@@ -20,9 +21,9 @@ pub const CARD_HEIGHT: f64 = 116.0;
 pub(super) const MIN_CARD_WIDTH: f64 = 180.0;
 const MAX_CARD_WIDTH: f64 = 340.0;
 
-/// Returns the place below `disc` that ends at `bounds`, at the other `discs`, and halfway to those with a
-/// note at the same height. It depends only on the positions of the nodes, so a note never moves because
-/// another one has appeared.
+/// Returns the place of the note below `disc`, or `None` if there is no room. It stays within `bounds` and
+/// clear of the other `discs` and their notes. It depends only on the positions of the nodes, so a note never
+/// moves because another one has appeared.
 pub(super) fn note_place(disc: Disc, discs: &[Disc], bounds: Rect) -> Option<Rect> {
     let note_y = |disc: Disc| disc.center.y + disc.r + NOTE_OVERHANG - NOTE_HEIGHT / 2.0;
     let (x, y) = (disc.center.x, note_y(disc));
@@ -49,12 +50,13 @@ pub(super) fn note_place(disc: Disc, discs: &[Disc], bounds: Rect) -> Option<Rec
     covers_center.then(|| Rect::from_center(center, right - left, NOTE_HEIGHT))
 }
 
-/// The area for the cards of some nodes, and for the counts that they collect.
+/// The area reserved for the cards about a group of nodes, and for the counts whose collectors
+/// are among them.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct CardArea {
     pub collectors: NodeSet,
     pub bounds: Rect,
-    /// A second part, if clients stand in the same column.
+    /// A second area for the cards that do not fit into `bounds`, when clients divide the free space.
     pub overflow: Option<Rect>,
 }
 
@@ -71,7 +73,7 @@ impl CardArea {
         cards
     }
 
-    /// Returns the two highest parts of the `columns` that the `clients` leave free.
+    /// Returns this area, moved to the two tallest parts of the `columns` that the `clients` leave free.
     pub(super) fn beside(self, columns: &[Rect], clients: impl Iterator<Item = Rect>) -> CardArea {
         let mut clients: Vec<Rect> = clients.collect();
         clients.sort_by(|a, b| a.y.total_cmp(&b.y));
@@ -93,7 +95,8 @@ impl CardArea {
         }
     }
 
-    /// The cards are above one another if `bounds` is high enough, and otherwise side by side.
+    /// Returns the bounds of up to `count` cards: stacked if `bounds` is tall enough, and
+    /// otherwise side by side.
     fn cards_in(bounds: Rect, count: usize) -> Vec<Rect> {
         // A card may use the gaps above and below the area.
         if bounds.h + 2.0 * GAP <= CARD_HEIGHT {

@@ -22,17 +22,19 @@ const CRACK_CLEARANCE: f64 = 13.0;
 const VERTICAL_MARGIN: f64 = 9.0;
 /// The width of a column of clients or cards beside a ring.
 const COLUMN_WIDTH: f64 = 216.0;
-/// The same beside the ring of one side, where a count has no other place.
+/// Replaces `COLUMN_WIDTH` in the wide regions of a small partitioned cluster, so that a count
+/// fits beside its collector.
 const WIDE_COLUMN_WIDTH: f64 = 270.0;
 const MIN_WIDE_COLUMN_REGION_WIDTH: f64 = 570.0;
 /// A region of this width has a column on either side of its ring, unless the ring is large.
 const MIN_TWO_COLUMN_WIDTH: f64 = 800.0;
-/// The same for a region that is too low to have a tally below a client.
+/// Replaces `MIN_TWO_COLUMN_WIDTH` for a region that is too short to have a count below a client.
 const MIN_LOW_TWO_COLUMN_WIDTH: f64 = 660.0;
 const MAX_TWO_COLUMN_NODES: u8 = 31;
-/// A ring of this width or more leaves a column to its clients, even if it could be larger below them.
+/// If this much width remains for the ring, its clients go beside it, even if it would be larger below them.
 const MIN_WIDTH_BESIDE_CLIENTS: f64 = 300.0;
-/// On a narrower stage, a ring begins at the top. This depends on nothing else that a card or a panel could change.
+/// On a narrower stage, a ring has its first node at the top rather than at the left or right. Only the width
+/// matters, so that a card or a panel that changes the height does not rotate the ring.
 const MIN_SIDEWAYS_STAGE_WIDTH: f64 = 500.0;
 const TRAY_HEIGHT: f64 = 62.0;
 /// The width of a client in the tray, relative to that of a node.
@@ -52,8 +54,8 @@ struct Parts {
 }
 
 impl StageLayout {
-    /// Places the strip, the tray and the cracks. Returns the index and the bounds of each side that
-    /// is left to be shown in full, from left to right.
+    /// Places the strip, the tray and the cracks. Returns the index and the bounds of each side that is not
+    /// in the tray, from left to right.
     pub(super) fn divide_into_regions(&mut self) -> Vec<(usize, Rect)> {
         let sides = self.sides.clone();
         let mut area = self.place_strip();

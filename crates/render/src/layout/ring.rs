@@ -1,6 +1,7 @@
 //! Places nodes on a ring that fills an area, and reserves the places of their outer notes.
 //!
-//! A small ring is a regular polygon, which may be stretched a little. Large rings have several staggered rows. A single row of 101 nodes would reduce each to a dot.
+//! A small ring is a regular polygon, which may be stretched a little. Large rings have several staggered
+//! rows, since a single row of 101 nodes would reduce each to a dot.
 
 use std::f64::consts::TAU;
 use std::iter::successors;
@@ -10,7 +11,7 @@ use super::{Disc, MAX_MESH_NODES, MIN_VALUE_RADIUS};
 use crate::geometry::{Point, Rect, point};
 
 const MAX_RADIUS: f64 = 56.0;
-/// The largest radius relative to the width of the ring, and the least that this may come to.
+/// The largest node radius as a fraction of the ring's width. That limit is never below `MIN_LARGEST_RADIUS`.
 const MAX_RADIUS_SHARE: f64 = 0.115;
 const MIN_LARGEST_RADIUS: f64 = 46.0;
 const MAX_UNLABELED_RADIUS: f64 = 30.0;
@@ -26,7 +27,8 @@ const LABELED_SPACING: f64 = 3.25;
 /// The least and the greatest width of a small ring, relative to its height.
 const MIN_ASPECT: f64 = 0.87;
 const MAX_ASPECT: f64 = 1.3;
-/// A ring that begins at the top is as wide as high in an area of this width, and higher in a narrower one.
+/// The width of the area at which a ring with its first node on top is round. In a narrower area, it is
+/// taller than it is wide.
 const ROUND_WIDTH: f64 = 270.0;
 const MIN_UPRIGHT_ASPECT: f64 = 0.6;
 /// The space beside a node for its badge and the selection ring.

@@ -26,7 +26,7 @@ pub enum ColorToken {
     Inactive,
     InactiveSoft,
     Client,
-    /// The later of two counts that compete.
+    /// The color of the later of two competing counts.
     Rival,
     RivalSoft,
     Term1,

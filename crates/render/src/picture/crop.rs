@@ -23,7 +23,7 @@ pub struct Crop {
 }
 
 impl Crop {
-    /// Returns a part of the next frame that has all its visible shapes.
+    /// Advances by one frame, and returns a rectangle that covers all visible shapes of `picture`.
     pub fn update(&mut self, picture: &Picture) -> Rect {
         self.age += 1;
         if self.age > MAX_AGE {

@@ -6,7 +6,7 @@ use quorate_run::sweep::experiment::{Accuracy, AxisUnit, Experiment};
 
 use super::{DOWNTIME_LABELS, PlotRow, format_value};
 
-/// From this many nines on, a percentage is too wide for the axis.
+/// From this many nines on, a tick's label gives their number, because the percentage would be too wide.
 const MIN_COUNTED_NINES: u32 = 5;
 
 /// The scale of the y axis.

@@ -11,7 +11,7 @@ use crate::geometry::{Rect, point};
 use crate::picture::{Anchor, ColorToken, Paint, Picture, Shape, TINT_OPACITY, TextStyle};
 use crate::text_metrics::{ellipsize, text_width};
 
-/// The style sheet gives the header the same height relative to the font size.
+/// The height of the header. The style sheet uses the same multiple of the font size.
 pub const HEADER_HEIGHT: f64 = 3.0 * FONT_SIZE;
 /// Space at the left and right edges.
 pub(super) const MARGIN: f64 = 5.0;

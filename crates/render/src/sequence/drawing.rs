@@ -41,7 +41,7 @@ const TRIANGLE_WIDTH: f64 = 12.0;
 #[derive(Clone, Copy, PartialEq)]
 enum Mark {
     Sent,
-    /// The sender's reply was not needed.
+    /// A hollow dot for a sender whose reply was not needed.
     Surplus,
     /// An arrowhead, which points away from this x coordinate.
     Delivered(f64),
@@ -212,7 +212,8 @@ impl Columns {
         }
     }
 
-    /// Pins a note to the lifelines of its subjects, if it also covers that of another node.
+    /// Puts a dot on a note's upper border for each of its subjects, if it also covers another
+    /// node's lifeline.
     fn mark_participants(
         &self,
         picture: &mut Picture,

@@ -13,7 +13,7 @@ use super::{ROW_HEIGHT, row_top};
 const OVERSCAN: f64 = 120.0;
 /// Scrolling to within this distance of the end makes the view follow new rows again.
 const END_TOLERANCE: f64 = 4.0;
-/// How far the pins of a note reach above its row.
+/// How far the dots on a note's upper border reach above its row.
 const PIN_OVERHANG: f64 = 1.0;
 /// The number of rows that Page Up and Page Down move the focus by.
 const ROWS_PER_PAGE: usize = 10;
@@ -29,7 +29,7 @@ pub struct SequenceViewport {
     height: f64,
     /// The scroll offset.
     top: f64,
-    /// The offset of the end in the last frame.
+    /// The largest scroll offset as of the previous frame.
     last_max_top: f64,
     is_scrolled_away: bool,
     /// The index of the row with the keyboard focus.
@@ -47,7 +47,7 @@ pub struct SequenceFrame {
     pub first_row: usize,
     pub lifelines: Rc<[Lifeline]>,
     pub detail: Detail,
-    /// The height of all rows, and of the blank below them that lets the view end between two rows.
+    /// The height of all rows, plus the blank space below them that lets scrolling end on a row boundary.
     pub content_height: f64,
     /// The offset that the page must scroll to, or `None` to leave the scroll position to the user.
     pub scroll_to: Option<f64>,
@@ -74,7 +74,7 @@ pub enum FocusMove {
     Last,
 }
 
-/// Returns the scroll offset at which a row is the first in view, including the pins on its border.
+/// Returns the scroll offset at which a row is at the top of the viewport, including any dots on its border.
 fn offset_of(index: usize) -> f64 {
     row_top(index) - PIN_OVERHANG
 }

@@ -1,4 +1,4 @@
-//! Says what a band is, where no count does.
+//! Draws the caption that explains a band when no count is shown beside it.
 
 use quorate_core::i18n::{Lang, render, render_capitalized};
 

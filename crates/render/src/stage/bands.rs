@@ -22,10 +22,10 @@ const MAX_ENCLOSED_NODES: usize = 9;
 /// The distance of the earlier and of the later band from its members, in node radii. They differ so that
 /// both are visible.
 const PADDINGS: [f64; 2] = [0.15, 0.28];
-/// The same for the nodes outside.
+/// The distance that the earlier and the later band keep from the nodes outside them, in node radii.
 const CLEARANCES: [f64; 2] = [0.3, 0.16];
 const OUTLINE_WIDTH: f64 = 2.2;
-/// Cut links lie beneath the tint, and must stay visible.
+/// The opacity of a band's fill. It is low, so that cut links beneath it stay visible.
 const TINT_OPACITY: f64 = 0.12;
 
 #[derive(Clone)]
@@ -38,8 +38,8 @@ pub(super) struct Band {
     pub caption: Option<Caption>,
 }
 
-/// Returns the bands of `counts`, and that of a value which is chosen before any node has counted its quorum. A
-/// quorum has none if no simple outline holds just its nodes.
+/// Returns the bands to draw: those of `counts`, of a proposer's promises, and of a value that is chosen
+/// before any node has counted its quorum. A quorum gets none if no simple outline encloses just its nodes.
 pub(super) fn bands(counts: &[&Count], cluster: &ClusterView, layout: &StageLayout) -> Vec<Band> {
     if layout.arrangement != Arrangement::Ring || layout.nodes.len() > MAX_ENCLOSED_NODES {
         return Vec::new();
@@ -95,7 +95,8 @@ pub(super) fn quorum<'a>(
     }
 }
 
-/// Returns the promises with which a proposer is asking for acceptances, unless their seats show them.
+/// Returns the tally of the promises that a proposer collected before its current request for acceptances.
+/// Returns `None` if seats are shown, if the attempt is over, or if a node that promised is on another side.
 pub(super) fn promises(cluster: &ClusterView) -> Option<&Tally> {
     let (_, count) = *cluster.counts_beside_nodes().first()?;
     let attempt = &count.attempt;
@@ -118,7 +119,7 @@ fn promise_band(cluster: &ClusterView, layout: &StageLayout) -> Option<Band> {
     })
 }
 
-/// Returns the choice that no node has learned, if it gets a band.
+/// Returns the value that a quorum has accepted without any node having counted it, if it should get a band.
 pub(super) fn choice(cluster: &ClusterView) -> Option<UnlearnedChoice> {
     let choice = cluster.spotlight.unlearned_choice?;
     let mut sides = cluster.sides.iter();

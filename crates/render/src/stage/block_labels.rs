@@ -51,8 +51,8 @@ impl BlockTreePainter<'_> {
         group
     }
 
-    /// Returns whether `block` ends the longest of several rival chains. A payment's status would take the
-    /// label's place, and with finality votes, length decides nothing.
+    /// Returns whether `block` is labeled as the end of the longest of several rival chains. It is not if a
+    /// payment's status needs that place, or if there are finality votes, which make length irrelevant.
     fn is_labeled_longest(&self, block: &BlockView) -> bool {
         block.payment.is_none()
             && self.tree.confirmation_depth.is_some()

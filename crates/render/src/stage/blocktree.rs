@@ -266,7 +266,7 @@ impl<'a> BlockTreePainter<'a> {
 enum BlockState {
     Private,
     Public,
-    /// It is finalized, or deep enough for its payments to be confirmed.
+    /// The block is finalized, or deep enough in the chain for its payments to be confirmed.
     Final,
 }
 

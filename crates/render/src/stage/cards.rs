@@ -1,4 +1,5 @@
-//! Draws the cards about a whole side: its condition, a refused write, its keys or its throughput.
+//! Draws the cards about a whole side: its condition, a refused write, the replicas of its sharded keys, or
+//! the throughput of a load test.
 
 use quorate_core::i18n::{Lang, render, render_capitalized};
 use quorate_core::msg;

@@ -1,7 +1,8 @@
-//! The targets of manual mode: the selected node's waiting messages, and the timers that can be fired.
+//! Places the *targets* of manual mode: buttons on the stage that deliver a waiting message of the selected
+//! node, or fire a timer.
 //!
-//! Unlike the other marks, a target has no reserved place. It takes the free place nearest to its link
-//! or its owner. If there is none nearby, it is left to the list of waiting messages.
+//! Unlike the other marks, a target has no reserved place. It takes the free place nearest to its link or its
+//! owner. If there is none nearby, it is omitted, and the list of waiting messages must be used.
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Endpoint, NodeId};
@@ -22,7 +23,7 @@ const PADDING: f64 = 7.0;
 /// The heights of a target with one line and with two. A touch screen needs more.
 const ONE_LINE: f64 = 28.0;
 const TWO_LINES: f64 = 40.0;
-/// More messages than this are easier to find in the list.
+/// The most messages that get a target. If more are waiting, only those sent to the selected node get one.
 const MAX_MESSAGES: usize = 12;
 
 /// A button on the stage.
@@ -102,7 +103,7 @@ impl Placer<'_> {
         })
     }
 
-    /// A timer lies beside its owner, and away from the links.
+    /// Returns the preferred place for a timer's target: beside its owner, and away from the links.
     fn timer_place(&self, owner: Endpoint) -> Option<PreferredPlace> {
         let layout = self.layout;
         let center = self.layout.position(owner)?;
@@ -124,7 +125,8 @@ impl Placer<'_> {
         Some(PreferredPlace::new(outside, 200.0, 140.0))
     }
 
-    /// In Flow and Logs, a message stays in the column or the row of the node at its other end.
+    /// Places the target that delivers a message, near the node at the other end from `selected`. In the
+    /// flowchart it is below that node's diamond, and in the log layout in that node's row.
     fn message(
         &mut self,
         key: MessageKey,

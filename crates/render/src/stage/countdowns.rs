@@ -58,7 +58,7 @@ pub(super) fn draw(picture: &mut Picture, run: &Run, context: DrawContext) {
     }
 }
 
-/// Writes the remaining time in the place of the holder's outer note, unless it has one.
+/// Writes a lease's remaining time below its holder, unless a note already occupies that place.
 fn draw_lease_label(
     picture: &mut Picture,
     lease: LeaseCountdown,

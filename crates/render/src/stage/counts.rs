@@ -1,5 +1,5 @@
-//! Draws the counts. In a flowchart, a count fills its hexagon. Beside a ring or the logs, it hangs on its
-//! collector by a line. On a ring, arrows lead from its voters to that collector.
+//! Draws the counts. In a flowchart, a count fills its hexagon. Beside a ring or the logs, a line joins it to
+//! its collector. On a ring, arrows lead from its voters to that collector.
 //!
 //! Nothing is decided here. A `Count` says what has become of each vote, and the layout says where it goes.
 //! This module only chooses the fills and strokes, and returns shapes.
@@ -24,7 +24,7 @@ use crate::picture::{ColorToken, Paint};
 /// The width of the line from a collector to its count, which is that of a counted vote.
 const TETHER_WIDTH: f64 = 3.2;
 
-/// Translates the alternative wordings of one label, longest first. The first that fits is drawn.
+/// Translates and capitalizes each of a label's wordings, keeping their order.
 pub(super) fn capitalized(wordings: &[LocalizedMsg], lang: Lang) -> Vec<String> {
     let texts = wordings.iter().map(|it| render_capitalized(it, lang));
     texts.collect()
@@ -80,7 +80,8 @@ fn seat_row(row: count::SeatRow, lang: Lang) -> SeatRow {
     }
 }
 
-/// Returns the seat of the voter with this `name`, which it shows once it has voted or if it `is_reserved`.
+/// Returns the mark of one seat. It shows the voter's `name` once that has voted, or always if the seat
+/// `is_reserved` for it.
 pub(super) fn seat_mark(name: String, state: SeatState, hue: Hue, is_reserved: bool) -> Seat {
     let (fill, sign, has_voted) = match state {
         SeatState::Counted => (Fill::counted(hue), None, true),
@@ -103,7 +104,8 @@ pub(super) fn seat_mark(name: String, state: SeatState, hue: Hue, is_reserved: b
     }
 }
 
-/// Returns the seats of a mark, which lie beneath the messages so that a vote can land on them, and its words.
+/// Returns a count's shapes in two groups: the seats, which are drawn beneath the messages so that a vote can
+/// land on them, and the text.
 pub(super) fn groups(
     mark: &CountMark,
     areas: CountAreas,

@@ -18,20 +18,20 @@ pub(super) const CROSS_DISTANCE: f64 = 13.0;
 /// The look of an edge. Where edges cross, the later variant lies on top.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum Stroke {
-    /// Nothing has passed yet.
+    /// No message has arrived over this edge yet.
     Unused,
-    /// What has passed does not count.
+    /// The message on this edge does not count, such as a late vote.
     Moot,
-    /// Joins the places of one node.
+    /// The edge joins the collector's box to the diamond of the same node.
     SameNode,
     /// The link is cut, or the message on it was lost.
     Broken,
     /// The link is slow or lossy.
     Degraded,
     Used,
-    /// A reply or a refusal has passed, with this meaning.
+    /// A request, a reply or a refusal has arrived, and is drawn in this color.
     Answered(ColorToken),
-    /// A vote has passed, and is in the count of this color.
+    /// A vote has arrived and been counted. The color is that of its count.
     Counted(ColorToken),
 }
 
@@ -84,7 +84,8 @@ impl Edges {
         self.breaks.push(Shape::Path(symbol, paint));
     }
 
-    /// Adds an edge that shows a fault of its link, or else what has passed over it.
+    /// Adds an edge that shows its link's `fault`, or else the state of its message. `used` is the stroke for
+    /// a delivered message.
     pub(super) fn passage(
         &mut self,
         edge: CubicBezier,

@@ -1,4 +1,5 @@
-//! Composes the layers of the stage: the ground, everything that moves, and the cluster.
+//! Composes the layers of the stage, from back to front: links and other background marks, the objects that
+//! move, and the nodes, clients and labels.
 
 use quorate_core::i18n::Lang;
 use quorate_run::Run;
@@ -8,7 +9,7 @@ use super::{DrawContext, Focus, Foreground, MessageLayer, NetworkView, ShapeGrou
 use crate::layout::StageLayout;
 use crate::picture::Shape;
 
-/// The whole stage at one moment. The page instead keeps each layer until it changes.
+/// All layers of the stage at one moment. The page does not use this, but caches each layer separately.
 pub struct StageFrame {
     /// Everything that stays fixed between events.
     pub groups: Vec<ShapeGroup>,

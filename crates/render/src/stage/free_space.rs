@@ -59,8 +59,8 @@ impl FreeSpace {
         }
     }
 
-    /// Takes the free box of this size that is nearest to the preferred point. It is at least as high
-    /// as the clients' buttons, which suit the pointing device.
+    /// Reserves and returns the free box of this size that is nearest to the preferred point, if there is
+    /// one. The box is made at least as tall as the clients' buttons, so that it is as easy to click or tap.
     pub(super) fn take(&mut self, place: PreferredPlace, size: Point) -> Option<Rect> {
         self.take_where(place, point(size.x, size.y.max(self.min_height)), |_| true)
     }
@@ -103,7 +103,7 @@ impl FreeSpace {
     }
 }
 
-/// Returns the box of a shape that a box must not cover. It may cover lines and backgrounds.
+/// Returns the area of a shape that must not be covered, or `None` for a line or a background.
 fn covered_area(shape: &Shape, kind: GroupKind) -> Option<Rect> {
     let is_background = matches!(
         kind,

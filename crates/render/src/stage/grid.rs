@@ -17,7 +17,7 @@ const CORNER_RADIUS: f64 = 8.0;
 /// The share of a row's height, or of a column's width, that its band covers.
 const BAND_RATIO: f64 = 0.88;
 
-/// Rows are filled bands and columns are outlined ones, so that both stay visible where they cross.
+/// Draws the rows as filled stripes and the columns as outlined ones, so that both show where they cross.
 pub(super) fn draw(grid: Grid, lang: Lang) -> ShapeGroup {
     let mut group = ShapeGroup::new(GroupOwner::Stage, GroupKind::Grid);
     for (number, index) in (1u32..).zip(0..grid.rows) {

@@ -1,5 +1,5 @@
-//! Draws sharded keys: on their replicas, on a card that counts those, and on their way to a node
-//! that joins. A key without a quorum is struck through.
+//! Draws the keys of a sharded store as letters: inside their replicas, on a card that counts the reachable
+//! replicas, and in transit to a joining node. A key without a quorum is struck through.
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::NodeId;
@@ -145,13 +145,13 @@ fn draw_letter(group: &mut ShapeGroup, key: Key, center: Point, size: f64, color
     group.shapes.push(letter_shape(key, center, size, color));
 }
 
-/// The letters have no ascenders, so they are raised to look centered.
+/// Returns a key's letter. It is raised slightly to look centered, because the letters have no ascenders.
 fn letter_shape(key: Key, center: Point, size: f64, color: ColorToken) -> Shape {
     let center = center - point(0.0, 0.12 * size);
     centered_text(center, &key.letter().to_string(), size, color)
 }
 
-/// The line is horizontal, because a slanted one would make an x of any letter.
+/// Strikes through a letter. The line is horizontal, because a slanted one would make any letter look like x.
 fn strike(group: &mut ShapeGroup, center: Point, size: f64, color: ColorToken) {
     let half = point(0.46 * LETTER_WIDTH * size, 0.0);
     let paint = Paint::line(color, 0.09 * size).round_caps();

@@ -80,7 +80,8 @@ fn sample(fill: NodeFill, is_chart: bool) -> NodeMark {
     mark
 }
 
-/// Beside the logs, the cells have the colors instead of the nodes.
+/// Returns the entries for the nodes' fills, forms and badges. The log layout omits the fills for votes,
+/// since it colors the cells instead of the nodes.
 fn nodes(cluster: &ClusterView, is_chart: bool, is_logs: bool) -> Vec<LegendEntry> {
     let filled = |meaning, fill| entry(meaning, sample(fill, is_chart).shapes());
     let mut entries = vec![filled(key!("legend.node"), NodeFill::Neutral)];

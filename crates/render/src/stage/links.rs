@@ -43,7 +43,8 @@ type LinkEnds = (Endpoint, Endpoint);
 pub struct NetworkView {
     /// The faulty links within a side, sorted and without duplicates.
     faulty_links: Vec<(LinkEnds, LinkCondition)>,
-    /// The intact links of the clients that have a cut one, which must not seem to be their only one.
+    /// The working links of clients that also have a cut link. They are drawn so that the client does not
+    /// appear to be cut off entirely.
     spare_links: Vec<LinkEnds>,
     /// The links of Byzantine nodes, grouped by the index of the twin that uses them.
     twin_links: Vec<Vec<LinkEnds>>,
@@ -54,7 +55,8 @@ pub struct NetworkView {
     /// A node whose links are drawn even in a large cluster.
     selected: Option<NodeId>,
     has_started: bool,
-    /// Whether the stage shows a pair of counts, whose bands also take the place of a Byzantine node's links.
+    /// Whether the stage shows a pair of counts. On a ring, the twins' links are then hidden in
+    /// favor of the bands.
     has_pair: bool,
     /// The user is choosing a link to cut.
     is_cutting: bool,

@@ -24,7 +24,7 @@ const MAX_BAR_WIDTH: f64 = 104.0;
 const BAR_CORNER_RADIUS: f64 = 4.0;
 const CROSS_RADIUS: f64 = 5.0;
 
-/// Draws the one large figure, with the capacity below it.
+/// Draws the card with the requests per second in large type, and a note such as the capacity below it.
 pub(super) fn draw_throughput(load: &LoadView, bounds: Rect, lang: Lang) -> ShapeGroup {
     let title = t(lang, key!("load.title"));
     let (mut group, middle, footer) =
@@ -119,7 +119,8 @@ pub(super) fn draw_queue_arc(node: NodeId, load: NodeLoadView, disc: Disc) -> Sh
     group
 }
 
-/// A queue that overflows is drawn full, although each service frees a place for a moment.
+/// Returns how full a queue is, from 0 to 1. An overflowing queue counts as full, although serving a message
+/// frees a place for a moment.
 fn fullness(load: NodeLoadView) -> f64 {
     if load.is_overflowing {
         1.0

@@ -111,7 +111,7 @@ pub enum GroupKind {
     Collector,
     /// The seats of a count. In a flowchart, the hexagon comes first.
     Seats,
-    /// The words in that hexagon, if nobody has counted.
+    /// The text in a flowchart's hexagon while it has no count.
     EmptyCount,
     /// The line from a collector to its count.
     Tether,
@@ -123,19 +123,19 @@ pub enum GroupKind {
     BandCaptions,
     /// The label of the nodes that are in both counts of a pair.
     SharedLabel,
-    /// What is wrong with the two counts.
+    /// A warning about the counts, such as two quorums that do not overlap.
     Warning,
     /// The words of a count that has not reached its quorum.
     Tally,
     /// The words of a count that has reached its quorum.
     Quorum,
-    /// The card that says what a fault or repair has left of a side.
+    /// The card with a side's condition after a fault or a repair, or with a write that it refused.
     Condition,
     /// The card with the requests per second.
     Throughput,
     /// The card that counts the replicas of each key.
     KeyCard,
-    /// The keys that a node serves.
+    /// The sharded keys of which a node is a replica.
     Keys,
     /// The ring around a replica of the selected key.
     KeyOutline,
@@ -288,7 +288,7 @@ impl ShapeGroup {
     }
 }
 
-/// What the user is concerned with.
+/// The nodes and the key that the user has singled out, which are drawn differently.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Focus {
     pub selected: Option<NodeId>,
@@ -339,7 +339,7 @@ pub fn draw_cluster(
     groups
 }
 
-/// Returns the counts that can do without seats, since their bands show their voters.
+/// Returns the counts that have reached their quorum. While seats are hidden, only these are shown, as bands.
 fn completed_counts(cluster: &ClusterView) -> Vec<&Count> {
     let pair = cluster.spotlight.pair.as_ref();
     let has_quorum = |count: &&Count| match pair.zip(count.pair_index) {

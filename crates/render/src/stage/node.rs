@@ -99,7 +99,8 @@ impl NodePainter<'_> {
         groups
     }
 
-    /// Beside the logs, the colors belong to the cells. A node's own would say the same less precisely.
+    /// Returns the node's fill and remark. In the log layout, the colors for votes are removed, because the
+    /// cells show the same more precisely.
     fn look(&self, node: &NodeDetail) -> NodeLook {
         let mut look = self.cluster.node_look(node, self.counts);
         if self.layout.log_grid.is_some() {
@@ -123,8 +124,9 @@ impl NodePainter<'_> {
         self.layout.log_grid.is_some() && self.layout.notes[node.id.index()].is_some()
     }
 
-    /// In a row of the logs, a node is too small for more than its name and value, and has room beside it. Removes
-    /// the other words from `text`, and returns them: first the role or status with the term, and then the notes.
+    /// Removes the role, the term and the notes from `text` and returns them, to be drawn
+    /// beside the node in its log row. The role or status comes first, with the term. Does
+    /// nothing unless the row has room for a label.
     fn take_words_for_row(&self, node: &NodeDetail, text: &mut NodeText) -> Vec<Note> {
         if !self.has_row_label(node) {
             return Vec::new();
@@ -144,7 +146,8 @@ impl NodePainter<'_> {
         first.into_iter().chain(notes).collect()
     }
 
-    /// Draws a node with the keys that it serves, and returns its words for the outer note.
+    /// Draws a node of a sharded store with its keys inside, and returns the groups and the text for its
+    /// outer note. Returns `None` if keys are not sharded, or if the node is a diamond.
     fn draw_shard(
         &self,
         node: &NodeDetail,
@@ -180,7 +183,8 @@ impl NodePainter<'_> {
         Some(self.cluster.load.as_ref()?.nodes[node.id.index()])
     }
 
-    /// Returns the color of a border that says more than the fill.
+    /// Returns a special border color, if any: that of the node's blockchain branch, or one that marks it as
+    /// paused, Byzantine or refusing.
     fn border(&self, node: &NodeDetail) -> Option<ColorToken> {
         let branch = blocktree::node_border_color(self.layout, self.cluster, node.id);
         branch.or(match node.status {
@@ -191,7 +195,7 @@ impl NodePainter<'_> {
         })
     }
 
-    /// Draws `notes` in the one or two lines of `place`. The node whose decisions the user makes says so first.
+    /// Draws `notes` in the one or two lines of `place`. The node that the user plays gets a tag before them.
     fn draw_outer_notes(&self, node: &NodeDetail, notes: &[Note], place: Rect) -> Vec<ShapeGroup> {
         let is_played = self.focus.played == Some(node.id);
         let you = is_played.then(|| Note::from(vec![t(self.lang, key!("play.you")).to_owned()]));

@@ -166,7 +166,8 @@ impl NodePainter<'_> {
         Vec::from_iter(could_have_one.then(|| t(self.lang, key!("flow.empty")).to_owned()))
     }
 
-    /// Returns the struck-out write that the node has stored in vain, unless a cell of its log shows it.
+    /// Returns a struck-out note for a write that the node stored but that was lost, unless a
+    /// log cell shows it.
     fn lost_write(&self, node: &NodeDetail) -> Option<Note> {
         let Some(UnappliedWrite::Lost(command)) = node.labels.write else {
             return None;
@@ -185,8 +186,8 @@ impl NodePainter<'_> {
         })
     }
 
-    /// Adds the protocol's own caption, without what the other lines already say. It shares the line of a
-    /// single note if it can. It comes first there, as in "v2, was x = 1", since it belongs to the value above.
+    /// Adds the protocol's own caption as a note, omitting what the other lines already say. With read
+    /// quorums, it is joined to the front of a single existing note where that fits, as in "v2, was x = 1".
     fn add_caption(&self, text: &mut NodeText, node: &NodeDetail, value: Option<&str>) {
         let Some(caption) = caption(self.cluster, node) else {
             return;
@@ -223,7 +224,8 @@ impl NodePainter<'_> {
         }
     }
 
-    /// Returns the node's role, unless it is the one that most nodes have, or a box or a crown gives it.
+    /// Returns the role to write on the node. It is usually omitted for an ordinary follower, or if the
+    /// collector's box or the leader's crown badge already shows it.
     fn role(&self, node: &NodeDetail) -> Option<LocalizedMsg> {
         let role = node.labels.role.clone();
         let is_in_focus = [self.focus.selected, self.focus.played].contains(&Some(node.id));
@@ -291,12 +293,14 @@ pub(super) fn status(node: &NodeDetail) -> Option<LocalizedMsg> {
     }
 }
 
-/// Only its status matters about a node outside the cluster, unless it disrupts it with elections.
+/// Returns whether the node's role, term and value are shown. A node outside the cluster shows only its
+/// status, unless it is a candidate and so disrupts the cluster with elections.
 pub(super) fn has_state(node: &NodeDetail) -> bool {
     node.standing.is_member() || node.view.kind == RoleKind::Candidate
 }
 
-/// Returns whether the node has voted for both rivals, so that either of its values would deny the other.
+/// Returns whether the node is Byzantine and has voted in both counts of the pair. No value is shown for it,
+/// since either would contradict the other.
 pub(super) fn is_two_faced(cluster: &ClusterView, node: &NodeDetail, look: &NodeLook) -> bool {
     let pair = cluster.spotlight.pair.as_ref();
     look.split_rim.is_some()
@@ -316,7 +320,8 @@ pub(super) fn term<'a>(cluster: &ClusterView, node: &'a NodeDetail) -> Option<&'
     node.labels.term.as_ref().filter(|_| is_shown)
 }
 
-/// Returns the protocol's own caption, unless the labels say more.
+/// Returns the protocol's own caption for a node. It is omitted if the node shows an unapplied write or an
+/// acceptor's state, or if the caption would reveal a hidden version.
 pub(super) fn caption<'a>(cluster: &ClusterView, node: &'a NodeDetail) -> Option<&'a LocalizedMsg> {
     // The caption of a register's replica is its value with the version.
     let is_shown = (!cluster.has_read_quorums || cluster.shows(Layer::Versions))
@@ -325,8 +330,8 @@ pub(super) fn caption<'a>(cluster: &ClusterView, node: &'a NodeDetail) -> Option
     node.view.caption.as_ref().filter(|_| is_shown)
 }
 
-/// Returns a value in full, without its spaces, and without the name of its key. A unit alone would be read
-/// with the node's number, so it is not among the wordings.
+/// Returns ever shorter wordings of a value, such as "x = 7", "x=7" and "7". A last word of only letters,
+/// such as a unit, is not used alone, since it would seem to belong to the node's number.
 fn value_wordings(value: &str) -> Vec<String> {
     let last_word = value.rsplit(' ').next();
     let short = last_word.filter(|word| !word.chars().all(char::is_alphabetic));

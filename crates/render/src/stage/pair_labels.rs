@@ -1,4 +1,5 @@
-//! Labels the nodes that the two counts of a pair share, and warns of what is wrong with them.
+//! Labels the nodes that are in both counts of a pair, and draws warnings, such as for conflicting decisions
+//! or quorums that do not overlap.
 //!
 //! Bands have no fixed form, so these labels have no reserved places. Each takes the nearest free one.
 
@@ -36,7 +37,7 @@ const EDGE_CLEARANCE: f64 = 8.0;
 /// A warning that is nearer to a node than this would seem to be about that node.
 const NODE_CLEARANCE: f64 = 36.0;
 
-/// Returns the labels that have found a place among the groups that are `drawn`. The most important ones choose first.
+/// Draws the labels in the space that the `drawn` groups leave free. A label that finds no room is omitted.
 pub(super) fn draw(
     cluster: &ClusterView,
     layout: &StageLayout,
@@ -88,7 +89,8 @@ struct PairLabeler<'a> {
 }
 
 impl PairLabeler<'_> {
-    /// Takes a place on one side of a partition. Only a warning, which is about both, may cover a crack.
+    /// Reserves a free place near `place` that covers no crack. Only a warning, which is about both sides,
+    /// may cover one, so it does not use this.
     fn take(
         &mut self,
         place: PreferredPlace,
@@ -117,7 +119,8 @@ impl PairLabeler<'_> {
         }
     }
 
-    /// Draws one label with a line to each shared node. It counts them if they are too many for that.
+    /// Draws the label of the nodes that are in both counts, with a line to each. With more than
+    /// `MAX_LABELED_NODES`, it gives their number instead.
     fn draw_shared(&mut self, pair: &QuorumPair) -> Option<ShapeGroup> {
         let shared = pair.shared();
         if shared.len() > MAX_LABELED_NODES {
@@ -159,8 +162,8 @@ impl PairLabeler<'_> {
         Some(group)
     }
 
-    /// Puts a warning apart from the nodes and their links, and off the bands and the edges, as far as there is room. As a last
-    /// resort, it has only its first line.
+    /// Draws a warning, clear of the nodes, the bands and the flowchart's edges as far as there is room. As a
+    /// last resort, only its first line is drawn.
     fn draw_warning(&mut self, lines: &[LocalizedMsg], color: ColorToken) -> Option<ShapeGroup> {
         let first = lines.get(..1)?;
         let (bands, layout) = (self.bands, self.layout);

@@ -1,6 +1,7 @@
 //! The curves of a flowchart's edges, and the links that they stand for.
 //!
 //! As in Mermaid, an edge is vertical at a diamond and slanted at the box that it shares with others.
+//! The *hub* is the node whose links the edges represent, which is the collector if there is one.
 
 use quorate_core::ids::{Endpoint, NodeId};
 
@@ -13,9 +14,9 @@ use crate::layout::StageLayout;
 const CORNER_CLEARANCE: f64 = 14.0;
 /// The greatest distance between two edges at a box, relative to that between their diamonds.
 const MAX_PORT_RATIO: f64 = 0.5;
-/// An outermost diamond that is this far beyond a box has its edge at the side of that box.
+/// An outermost edge attaches to the side of a box if its diamond is more than this far beyond that side.
 const MIN_SIDE_PORT_REACH: f64 = 36.0;
-/// More cut links than this, other than those of the collector, are not drawn.
+/// The most cut links that a chart draws as arcs. If there are more, it draws none of them.
 const MAX_CUT_ARCS: usize = 12;
 /// How far the link between two neighboring voters reaches below their row.
 const ARC_DEPTH: f64 = 12.0;
@@ -36,7 +37,7 @@ impl ChartLayout {
         self.center_x() + direction * self.bounds.w / 2.0
     }
 
-    /// Returns the edge on which replies come back, which is that of the requests.
+    /// Returns the edge from the collector up to a port. It is the request edge in reverse.
     pub fn reply_edge(&self, port: &Port) -> CubicBezier {
         self.request_edge(port).reversed()
     }
@@ -74,7 +75,8 @@ impl ChartLayout {
         (!self.routing.cut_off.is_empty()).then(|| CubicBezier::line(start, end))
     }
 
-    /// Returns the edges into and out of the frame, if there is one.
+    /// Returns the edges from the collector to the frame around the diamonds, and from there to the count.
+    /// Returns `None` if the diamonds are not in a frame.
     pub fn frame_edges(&self) -> Option<[CubicBezier; 2]> {
         let frame = self.frame?;
         let down = |from, to| {
@@ -117,7 +119,8 @@ impl ChartLayout {
         ])
     }
 
-    /// Returns the cut links that have no edge of their own.
+    /// Returns the cut links to draw as arcs: those that do not involve the hub, and so have no edge. Returns
+    /// an empty list if there are more than `MAX_CUT_ARCS`.
     pub(crate) fn cut_arcs(&self) -> Vec<(Endpoint, Endpoint)> {
         let hub = self.routing.hub.map(Endpoint::from);
         let mut cuts = self.routing.cuts.clone();
@@ -168,7 +171,8 @@ impl StageLayout {
         ordered.filter(is_drawn).collect()
     }
 
-    /// Returns the edges that stand for the link between two endpoints, and for no other.
+    /// Returns the curves that represent only the link between `a` and `b`. Edges that several links share,
+    /// such as those of a frame, are not included.
     pub(crate) fn link_edges(
         &self,
         flow: &FlowLayout,

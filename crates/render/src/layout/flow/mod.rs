@@ -1,9 +1,9 @@
-//! The layout of the flowchart. Each side of a partition has a chart with four rows: its clients,
-//! the collector, a diamond for each node, and the count.
+//! The layout of the flowchart. Each side of a partition has a chart with four rows: its clients, the
+//! collector's box, a diamond for each node, and the count in a hexagon.
 //!
-//! A chart shows the steps of an attempt, and nodes fill its boxes. So nothing moves when a role
-//! changes hands. Clients and services that reach several sides, and sides for which there is no
-//! room, have the same places as beside rings.
+//! The boxes are fixed and only their contents change, so nothing moves when another node becomes the
+//! collector. Clients and services that reach several sides, and sides for which there is no room, are placed
+//! as in the ring layout.
 
 mod edges;
 mod rows;
@@ -25,22 +25,23 @@ const SIDE_MARGIN: f64 = 9.0;
 /// The widths of the collector and of the count, unless many edges or seats need more or the chart has less.
 const COLLECTOR_WIDTH: f64 = 270.0;
 const COUNT_WIDTH: f64 = 450.0;
-/// The width that each edge adds to those boxes.
+/// The minimum width of the collector's box and of the count, per diamond in the row.
 const PORT_WIDTH: f64 = 46.0;
 /// The least space on either side of the collector, for the edges that leave it there.
 const COLLECTOR_MARGIN: f64 = 22.0;
-/// The width of a hexagon's tips: relative to its own, and at most.
+/// The width of a hexagon's pointed ends, as a fraction of its width. It is at most `MAX_TIP_WIDTH`.
 const TIP_RATIO: f64 = 0.055;
 const MAX_TIP_WIDTH: f64 = 24.0;
 /// The least space between a hexagon's border and its count.
 const COUNT_PADDING: f64 = 3.0;
-/// With this much room for each diamond, the chart is centered on the stage despite its steps.
+/// If each diamond still gets this much width, the chart is centered on the stage rather than in the space
+/// beside the chain of steps.
 const ROOMY_CELL_WIDTH: f64 = 140.0;
 const MIN_WIDTH_FOR_MARGINS: f64 = 290.0;
 const STEPS_WIDTH: f64 = 122.0;
 /// The narrowest stage that has the chain of steps beside its chart.
 const MIN_WIDTH_FOR_STEPS: f64 = 560.0;
-/// A low stage, such as that above a panel on a phone, shrinks its chart before it gives up on it.
+/// The zoom factors to try before falling back on rings, if the stage is too short for the flowchart.
 const ZOOM_FACTORS: [f64; 2] = [0.9, 0.8];
 /// The space between a group of clients and its frame.
 const GROUP_PADDING: f64 = 3.0;
@@ -50,7 +51,7 @@ const GROUP_PADDING: f64 = 3.0;
 pub struct FlowLayout {
     pub charts: Vec<ChartLayout>,
     pub diamond: DiamondSize,
-    /// The column for the chain of steps.
+    /// The column for the *chain of steps*, the list of the protocol's steps that is drawn beside the chart.
     pub steps: Option<Rect>,
     /// The clients that reach several sides.
     pub shared_clients: Option<Port>,
@@ -82,7 +83,7 @@ pub struct ChartLayout {
     /// The side's own clients: one port, or two side by side.
     pub ports: Vec<Port>,
     pub collector: Rect,
-    /// Present if the diamonds do not fit into one row.
+    /// The box around the diamonds, if they do not fit into one row or are arranged in a grid.
     pub frame: Option<Rect>,
     pub count: Rect,
     /// The number of nodes on all sides, each of which may have a seat.
@@ -100,7 +101,7 @@ pub struct ChartLayout {
 }
 
 impl DiamondSize {
-    /// Returns the corners of a diamond, clockwise from the top, `margin` beyond its own.
+    /// Returns the corners of a diamond, clockwise from the top, with each edge moved outward by `margin`.
     pub fn corners(self, center: Point, margin: f64) -> [Point; 4] {
         let (x, y) = (self.width / 2.0, self.height / 2.0);
         let scale = 1.0 + margin * point(x, y).length() / (x * y);
@@ -165,7 +166,8 @@ impl StageLayout {
         flow.chart_of(node).map(|_| flow.diamond)
     }
 
-    /// Returns `None` if the stage is too low for the flowchart.
+    /// Lays out the flowchart, zooming out if necessary. Returns `None` if the stage is still
+    /// too short for it.
     pub(super) fn with_flow(self) -> Option<StageLayout> {
         let smaller = ZOOM_FACTORS.map(|factor| self.viewport.zoomed_out(factor));
         let mut viewports = [self.viewport]
@@ -253,7 +255,8 @@ impl StageLayout {
         Some(self)
     }
 
-    /// The chain of steps gives way if the diamonds need its space to stay in one row.
+    /// Returns whether the chain of steps fits beside the chart. It does not in a partition, on a narrow
+    /// stage, or if the diamonds need its space to stay in one row.
     fn has_room_for_steps(&self, areas: &[Rect]) -> bool {
         let ([area], [side]) = (areas, &self.sides[..]) else {
             return false;

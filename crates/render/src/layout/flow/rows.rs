@@ -14,7 +14,7 @@ const HEIGHTS: Heights = [
     (80.0, 92.0),  // the count
     (0.0, 13.0),   // the space below it
 ];
-/// A grid of voters needs more room, and its count has no seats.
+/// Replaces `HEIGHTS` if the voters are in a grid, which needs more room. The count then has no seats.
 const GRID_HEIGHTS: Heights = [
     (28.0, 40.0),
     (36.0, 40.0),
@@ -26,7 +26,7 @@ const GRID_HEIGHTS: Heights = [
 ];
 /// How far the rows grow on a tall stage. At 1, they have their preferred heights.
 const MAX_STRETCH: f64 = 1.5;
-/// The share of the edges' height that is left to them if the voters are in a frame.
+/// The fraction of their usual height that the edges above and below the voters keep if those are in a frame.
 const FRAME_EDGE_SHARE: f64 = 0.42;
 const MIN_FRAME_EDGE_LENGTH: f64 = 20.0;
 

@@ -1,4 +1,5 @@
-//! The columns of the log layout, and the paths through its lane.
+//! The columns of the log layout, and the paths of messages through the *lane*, the empty strip to the right
+//! of the entries.
 //!
 //! A column is usually one slot. Slots that are compacted, or too old to fit, share one.
 
@@ -17,28 +18,30 @@ use crate::geometry::{Point, QuadBezier, Rect, point};
 use crate::layout::Disc;
 
 const MAX_CELL_HEIGHT: f64 = 56.0;
-/// The height of the label that a commit index has after a restart, between its row and the next.
+/// The height of the label below a cell that gives a node's commit index after a restart.
 const MARK_LABEL_HEIGHT: f64 = 14.0;
-/// The lowest cell that gives up some height for that label.
+/// Cells are shortened to make room for that label only if they stay at least this high.
 const MIN_LABELED_CELL_HEIGHT: f64 = 34.0;
-/// The gap between columns: this share of their distance, within these limits.
+/// The gap between columns, as a fraction of the distance between their centers. It is clamped to `GAPS`.
 const GAP_SHARE: f64 = 0.09;
 const GAPS: (f64, f64) = (5.0, 9.0);
 const MAX_PITCH: f64 = 136.0;
 /// The narrowest column that fits a short command, or the word "snapshot".
 const MIN_PITCH: f64 = 64.0;
-/// The same, if that saves an entry from sharing its column.
+/// A column may be this narrow instead of `MIN_PITCH`, if that gives every entry a column of its own.
 const MIN_SQUEEZED_PITCH: f64 = 60.0;
-/// The lane gives way to this many columns.
+/// The number of columns that are always allowed, even if they narrow the lane.
 const MIN_CAPACITY: usize = 4;
 /// The narrowest column that fits a term.
 const MIN_FIGURE_PITCH: f64 = 20.0;
-/// The logs of a figure are shown in full up to this length.
+/// The longest log that is shown in full in a *figure*: a run whose logs start with entries of which only the
+/// term is known.
 const MAX_FIGURE_ENTRIES: Slot = 12;
-/// The width that the lane keeps: this share of the rows, within these limits.
+/// The width reserved for the lane, as a fraction of the grid's width. It is clamped to `LANE_WIDTHS`.
 const LANE_SHARE: f64 = 0.3;
 const LANE_WIDTHS: (f64, f64) = (96.0, 160.0);
-/// The distance from the middle of a message to the end of the lane. That to the entries is up to twice as much.
+/// The distance that a message's center keeps from the right end of the lane. From the entries, it keeps up
+/// to twice as much.
 const LANE_MARGIN: f64 = 42.0;
 /// How much farther a message swings out for each row that it passes.
 const SWING_PER_ROW: f64 = 80.0;
@@ -48,13 +51,13 @@ const PORT_GAP: f64 = 2.0;
 /// The grid in which log entries are drawn.
 #[derive(Clone, PartialEq, Debug)]
 pub struct LogGrid {
-    /// The entries and the lane.
+    /// The area of the entries and of the lane, the strip to their right in which messages travel.
     pub bounds: Rect,
-    /// The place of the key to the cells.
+    /// The area below the rows for the key that explains the cells' colors.
     pub(crate) key: Rect,
     pub(crate) row_height: f64,
     pub(crate) cell_height: f64,
-    /// How far the lane may reach beyond `bounds`.
+    /// How far the lane, in which messages travel, may extend past the right edge of `bounds`.
     pub(super) lane_overhang: f64,
     /// The distance between columns.
     pitch: f64,
@@ -62,7 +65,7 @@ pub struct LogGrid {
     pub columns: Vec<Range<Slot>>,
     /// The commit index of each node.
     commit_indexes: Vec<Slot>,
-    /// The requests whose messages carry their number.
+    /// The requests that a client has sent again. Their messages are labeled with the request's number.
     pub(crate) retries: Vec<RequestId>,
 }
 
@@ -174,7 +177,8 @@ impl LogGrid {
         ((start + margin).min(right), right)
     }
 
-    /// Returns the point of the lane at which a way to `target` has passed the rows, if that is above or below them.
+    /// Returns the point at which a path to `target` leaves the lane, `clearance` above or below the logs at
+    /// most. Returns `None` if `target` is level with the logs or to their right.
     pub(crate) fn lane_exit(&self, target: Point, clearance: f64) -> Option<Point> {
         let (top, bottom) = (self.bounds.y - HEADER_HEIGHT, self.key.bottom());
         let y = target.y.clamp(top - clearance, bottom + clearance);
@@ -182,7 +186,8 @@ impl LogGrid {
         (!is_beside).then(|| point(self.lane().0, y))
     }
 
-    /// Returns the path between two rows. It swings out into the lane, and the farther the more rows it passes.
+    /// Returns the path of a message between two rows. It curves to the right into the lane, farther for each
+    /// row that it passes.
     pub(crate) fn path(&self, from: Point, to: Point) -> CubicBezier {
         let (left, right) = self.lane();
         let rows = self.bounds.h / self.row_height;
@@ -213,8 +218,8 @@ impl LogGrid {
     }
 }
 
-/// Returns at most `capacity` columns, which show as many of the last entries of each log as possible.
-/// A snapshot ends with a column.
+/// Divides the slots into at most `capacity` columns, giving as many of each log's last entries as possible a
+/// column of their own. If there is room, the end of every snapshot is also the end of a column.
 fn columns(logs: &[&LogViewModel], capacity: usize) -> Vec<Range<Slot>> {
     let mut ends: BTreeSet<Slot> = logs
         .iter()

@@ -27,7 +27,7 @@ const CRACK_CLEARANCE: f64 = 7.0;
 /// The step in which the rows shrink to make room for the cards of a small side.
 const ROW_HEIGHT_STEP: f64 = 2.0;
 
-/// The parts of a wide stage. All have its full height.
+/// The areas of the log rows, the clients and the cards on a wide stage. Each has the stage's full height.
 #[derive(Clone, Copy)]
 pub(super) struct Columns {
     pub rows: Rect,
@@ -43,7 +43,8 @@ impl Columns {
 }
 
 impl StageLayout {
-    /// Returns `None` if the stage is too narrow for columns, or has nothing to put into them.
+    /// Divides `stage` into the log rows and the columns beside them. Returns `None` if it is too narrow for
+    /// columns, or if there are no clients or cards to put into them.
     pub(super) fn log_columns(&self, stage: Rect) -> Option<Columns> {
         let has_cards = self.card_height > 0.0;
         let split = |left: f64, right: f64| {
@@ -64,7 +65,8 @@ impl StageLayout {
         }
     }
 
-    /// Returns rows that leave the first and the last side of a partition enough of the columns, if there are any.
+    /// Positions the rows of a partition so that its first and last side have room for their clients and a
+    /// count in the columns. Returns `None` if there is no partition, or if the rows would become too short.
     pub(super) fn rows_beside(&self, columns: Columns) -> Option<Rows> {
         let sides = self.log_sides();
         let [first, .., last] = &sides[..] else {
@@ -179,8 +181,8 @@ impl StageLayout {
         }
     }
 
-    /// Places the clients and reserves the areas of the cards in bands, and returns the rest of `stage`. The first
-    /// of two sides has its band above the rows, if those can spare the height.
+    /// Places the clients and the card areas in a horizontal band below the rows, and returns the rest of
+    /// `stage`. Of two sides, the first gets its own band above the rows, if the rows can spare the height.
     pub(super) fn place_log_bands(&mut self, stage: Rect) -> Rect {
         if let [first, second] = &self.log_sides()[..] {
             let mut divided = self.clone();
@@ -261,14 +263,14 @@ impl StageLayout {
         Some(places)
     }
 
-    /// Returns whether the logs leave a column for the counts on the side of their nodes.
+    /// Returns whether the counts have a column of their own to the left of the logs, next to the nodes.
     pub(crate) fn has_counts_left_of_logs(&self) -> bool {
         let area = self.card_areas.first().zip(self.log_grid.as_ref());
         area.is_some_and(|(area, grid)| area.bounds.right() < grid.key.x + GAP)
     }
 
-    /// Returns the sides in the order of their rows. A service that reaches several has its row with the last, and
-    /// such a client stands with its node.
+    /// Returns the sides in the order of their rows. A service that reaches several sides is added to the
+    /// last one, and such a client to the side of the node that it contacts first.
     fn log_sides(&self) -> Vec<Side> {
         let mut sides = self.sides.clone();
         let placed = sides

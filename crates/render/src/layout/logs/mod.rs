@@ -26,10 +26,10 @@ const LABEL_WIDTH: f64 = 116.0;
 const MIN_WIDTH_FOR_LABELS: f64 = 480.0;
 /// The width of the arcs on the left.
 const GUTTER_WIDTH: f64 = 32.0;
-/// How far the lane reaches into a column that has only clients.
+/// How far the lane extends into the column to its right, if that has only clients.
 const LANE_OVERHANG: f64 = 42.0;
 
-/// The rows, without their header and their key.
+/// The vertical position and the height of the log rows, excluding the header above and the key below.
 #[derive(Clone, Copy)]
 struct Rows {
     top: f64,
@@ -37,7 +37,7 @@ struct Rows {
 }
 
 impl StageLayout {
-    /// Returns `None` if the stage is too short for this many nodes.
+    /// Lays out the logs. Returns `None` if the stage is too short for this many nodes.
     pub(super) fn with_logs(mut self) -> Option<StageLayout> {
         let stage = self.viewport.bounds().inflate(-MARGIN);
         let Some(columns) = self.log_columns(stage) else {
@@ -57,7 +57,7 @@ impl StageLayout {
         Some(self)
     }
 
-    /// Returns the highest rows that fit into `bounds`.
+    /// Returns the tallest rows that fit into `bounds`, centered vertically.
     fn centered_rows(&self, bounds: Rect) -> Rows {
         let count = self.nodes.len() as f64;
         let room = bounds.h - HEADER_HEIGHT - key_height(bounds);

@@ -11,14 +11,14 @@ use crate::stage::marks::{Fill, HATCH_PAINT, centered_text, hatch_rect};
 use crate::stage::{GroupKind, GroupOwner, ShapeGroup};
 use crate::text_metrics::text_width;
 
-/// The box has no color, since each color stands for a kind of count.
+/// The fill of the collector's box. It is gray, since each color stands for a kind of count.
 pub(crate) const COLLECTOR_FILL: Fill = Fill::Pale(ColorToken::Muted);
 const TITLE_SIZE: f64 = 18.0;
 /// The space that the title and the detail leave free if they share a line.
 const LINE_PADDING: f64 = 20.0;
 /// The sizes of the title and the second line, if there is one.
 const TWO_LINE_SIZES: [f64; 2] = [16.0, 13.5];
-/// The border of a box that no node fills.
+/// The dashed outline of the box while there is no collector.
 const VACANT_PAINT: Paint = Paint::fill(ColorToken::Panel)
     .with_stroke(ColorToken::Inactive, 1.6)
     .dashed(&[5.0, 4.0]);

@@ -54,8 +54,8 @@ impl ChartPainter<'_> {
         [seats, words]
     }
 
-    /// Returns the mark of a chart in which nobody has counted. Until there is a result, the question that the
-    /// count will answer takes its place.
+    /// Returns the mark for a chart that has no count yet. While there is no result either, the question that
+    /// the count will answer is shown in the result's place.
     fn empty_mark(&self, fill: Fill) -> CountMark {
         let chart = &self.chart;
         let row = match chart.count.seats {

@@ -157,7 +157,8 @@ impl ChartPainter<'_> {
         edges.arrow(out, counted.unwrap_or(Stroke::Unused));
     }
 
-    /// The break is near the start, since the middle may lie on the edge of another node.
+    /// Adds the arc of a cut link, with an arrowhead if only one direction is cut. On a long arc, the break
+    /// symbol is near the start, since the middle may lie on the edge of another node.
     fn add_cut_arc(&self, edges: &mut Edges, from: Endpoint, to: Endpoint) {
         let Some(arc) = self.layout.arc(self.flow, from, to) else {
             return;

@@ -1,4 +1,4 @@
-//! Writes the few words that a flowchart's boxes and edges cannot convey.
+//! Draws the *remarks* of a flowchart: short labels beside its boxes, such as the number of nodes cut off.
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
@@ -73,8 +73,8 @@ impl ChartPainter<'_> {
         )
     }
 
-    /// Counts the nodes on other sides, above the edge that leads to them. If that edge is too short, the words
-    /// end at the crack, above the collector's box.
+    /// Returns the label that says how many voters are on other sides, above the edge that leads to them. If
+    /// that edge is too short for it, the label goes above the collector's box, next to the crack.
     fn cut_off_remark(&self) -> Option<Shape> {
         let places = self.places;
         let (collector, inward) = (places.collector, places.inward);
@@ -98,7 +98,8 @@ impl ChartPainter<'_> {
             })
     }
 
-    /// Writes the first wording that fits between `start` and the x coordinate `end`.
+    /// Returns a label beside `start`, in the first wording that fits before the x coordinate `end`, which
+    /// may be to the left or the right of `start`. Returns `None` if no wording fits.
     fn remark(
         &self,
         wordings: &[LocalizedMsg],
@@ -119,7 +120,8 @@ impl ChartPainter<'_> {
     }
 }
 
-/// Says where a request is that the collector has never heard of, or what its client waits for.
+/// Returns the wordings of the remark about the chart's request: where it went, if not to the collector, or
+/// else what its client is waiting for. The list is empty if there is nothing to say.
 pub(in crate::stage) fn request_remark(chart: &Chart) -> Vec<LocalizedMsg> {
     match &chart.request {
         Some(request) if request.other_recipient.is_some() => request.label.clone(),

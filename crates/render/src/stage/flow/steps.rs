@@ -1,4 +1,5 @@
-//! Draws the chain of steps beside a flowchart.
+//! Draws the chain of steps beside a flowchart: a box for each step of the protocol, with the
+//! active ones highlighted.
 
 use quorate_view::flow::StepState;
 

@@ -48,7 +48,7 @@ pub(super) fn label(
     })
 }
 
-/// Sets a line in the regular weight.
+/// Returns a text shape with its bold style removed.
 pub(in crate::stage) fn regular(mut line: Shape) -> Shape {
     if let Shape::Text { style, .. } = &mut line {
         style.bold = false;

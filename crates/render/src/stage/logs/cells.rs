@@ -39,12 +39,13 @@ pub(super) struct Cell {
     titles: Vec<String>,
     /// Those of the second line.
     details: Vec<String>,
-    /// The color of the term, if it takes the place of the state's.
+    /// The color of a pending entry's term. It is `None` for other entries, and if terms have no colors.
     pub tint: Option<ColorToken>,
 }
 
 impl Cell {
-    /// Returns the cell of an entry. It has the color of its term, if that is given, while it is pending.
+    /// Returns the cell of an entry. While the entry is pending, the cell has `term_color`, if that is given.
+    /// `retry` is a repeated request to name in the second line.
     pub(super) fn entry(
         entry: &LogEntryView,
         state: EntryState,
@@ -96,7 +97,7 @@ impl Cell {
         }
     }
 
-    /// Returns the cell for entries that have no room for their own.
+    /// Returns a "…" cell that stands for several entries in one column.
     pub(super) fn several(slots: Range<Slot>, state: EntryState, lang: Lang) -> Cell {
         Cell {
             state,
@@ -173,7 +174,8 @@ pub(super) fn term_colors(terms: &BTreeSet<u32>) -> BTreeMap<u32, ColorToken> {
     terms.iter().copied().zip(colors).collect()
 }
 
-/// After a name instead of a value, the mark would seem to ask what the entry is.
+/// Returns whether a pending command is written with a question mark, as in "x = 7?". A no-op or an opaque
+/// entry is not, since the mark would seem to ask what the entry is.
 pub(in crate::stage) fn takes_question_mark(command: Command) -> bool {
     !matches!(command, Command::Noop | Command::Opaque { .. })
 }
@@ -220,7 +222,7 @@ fn rounded(bounds: Rect, paint: Paint) -> Shape {
     Shape::Path(Outline::Rect(bounds, radius), paint)
 }
 
-/// Adds the border of rivals. It is not red, since nothing has gone wrong.
+/// Adds the dashed border of entries that compete for a slot. It is not red, since nothing has gone wrong.
 pub(super) fn rival_paint(paint: Paint, width: f64) -> Paint {
     paint
         .with_stroke(ColorToken::Foreground, width)

@@ -1,4 +1,5 @@
-//! The row of indices, and the bands above it that say which of them are committed in fact.
+//! Draws the header of the logs: the row of indices, and the boxes that say which of them are actually
+//! committed, whatever each node knows.
 
 use quorate_core::i18n::{render, t};
 use quorate_core::msg;

@@ -31,8 +31,8 @@ enum Item {
 }
 
 impl LogPainter<'_> {
-    /// Explains the `states` that are on the stage and the mark of the commit index, in the longest wording that fits. If cells have the
-    /// colors of their terms, only the dashes say that an entry is not known to be committed.
+    /// Draws the key below the rows, which explains the cell `states` in use and the commit index mark. If
+    /// cells are colored by term (`has_tints`), the sample of a stored entry is dashed but has no color.
     pub(super) fn draw_key(
         &self,
         group: &mut ShapeGroup,
@@ -71,7 +71,8 @@ impl LogPainter<'_> {
         }
     }
 
-    /// Says at the bottom of the lane why an entry on a quorum is not committed.
+    /// Writes, to the right of the entries, why the entry in `slot` is not committed although a
+    /// quorum stores it.
     pub(super) fn draw_held_back(&self, group: &mut ShapeGroup, slot: Slot) {
         let grid = self.grid;
         let x = grid.left_of(grid.columns.len()) + ITEM_GAP;

@@ -1,4 +1,4 @@
-//! Draws the logs. A row says what its node knows, and the header what is committed in fact.
+//! Draws the logs. Each row shows what its node knows, and the header shows what is actually committed.
 
 mod cells;
 mod header;
@@ -28,7 +28,7 @@ pub(super) use cells::takes_question_mark;
 pub(super) use key::legend_entries;
 
 const COMMIT_MARK_PAINT: Paint = Paint::line(ColorToken::Foreground, 2.2).round_caps();
-/// How far that mark extends above and below the cells.
+/// How far the commit index mark extends above and below the cells.
 const MARK_OVERHANG: f64 = 3.0;
 
 pub(crate) fn draw_logs(
@@ -85,11 +85,11 @@ pub(crate) fn draw_logs(
 struct LogPainter<'a> {
     cluster: &'a ClusterView,
     grid: &'a LogGrid,
-    /// The slot that stands for each column.
+    /// The slot whose state each column shows. Of several, it is the first with a conflict, or else the last.
     slots: Vec<SlotView<'a>>,
-    /// Without any, every commit index would be 0, so none is marked.
+    /// Whether any slot is committed. If not, commit indexes of 0 are not marked.
     has_commits: bool,
-    /// Empty unless the entries differ in their terms.
+    /// The color of each term. Empty if all entries have the same term, or if terms are hidden.
     term_colors: BTreeMap<u32, ColorToken>,
     lang: Lang,
 }

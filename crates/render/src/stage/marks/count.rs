@@ -1,4 +1,4 @@
-//! A count: one round seat per vote with a tick at the threshold, what it has and needs, and its result.
+//! Draws a count: a round seat for each vote, a tick at the threshold, the votes so far, and the result.
 
 use std::iter::repeat_n;
 use std::slice::from_ref;
@@ -15,7 +15,7 @@ const RESULT_SIZE: f64 = 23.0;
 /// A result that would be smaller than this gives way to a shorter wording.
 const MIN_RESULT_SIZE: f64 = 17.0;
 const DETAIL_SIZE: f64 = 16.0;
-/// The same for the detail on its own line, and beside the seats.
+/// Like `MIN_RESULT_SIZE`, for the detail on a line of its own. `MIN_LABEL_SIZE` applies beside the seats.
 const MIN_DETAIL_SIZE: f64 = 14.0;
 const MIN_LABEL_SIZE: f64 = 13.0;
 /// The space between the seats and the words beside them: relative to the room there, and at most.
@@ -46,7 +46,7 @@ pub enum SeatSign {
 /// The seats that count toward one threshold.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct SeatRow {
-    /// Tells the row apart from a second one.
+    /// The label that distinguishes this row when a count has two.
     pub name: String,
     /// The votes of one of two rows, such as "Promise: 2 of 3", which replace its name if there is room.
     pub votes: String,
@@ -86,7 +86,8 @@ impl CountMark {
         [self.seats(areas), self.words(areas)].concat()
     }
 
-    /// Returns the rows of seats, with the labels beside them that are not among the [words](Self::words).
+    /// Returns the rows of seats, with the threshold and row names beside them. `words` returns
+    /// the other text.
     pub fn seats(&self, areas: CountAreas) -> Vec<Shape> {
         let is_wrapped = areas.lines(self.rows.len()).detail.is_some();
         let mut shapes = Vec::new();
@@ -178,7 +179,8 @@ impl CountMark {
         })
     }
 
-    /// Writes beside a row of seats. The text has its `anchor` toward them.
+    /// Returns a label left of a row of seats if `anchor` is `End`, and otherwise right of it,
+    /// if a wording fits.
     fn label(
         &self,
         wordings: &[String],

@@ -36,7 +36,7 @@ pub enum Fill {
 }
 
 impl Fill {
-    /// Returns the fill of what a count has counted.
+    /// Returns the fill of a counted vote or voter: pale while the outcome is undecided, and otherwise solid.
     pub(crate) fn counted(hue: Hue) -> Fill {
         match hue {
             Hue::Undecided | Hue::UndecidedRival => Fill::Pale(hue.into()),
@@ -44,7 +44,7 @@ impl Fill {
         }
     }
 
-    /// `border` is the color of the border unless the fill has its own.
+    /// Returns the paint for this fill. `border` is the color of the border, unless the fill has its own.
     pub(crate) fn paint(self, border: ColorToken, border_width: f64) -> Paint {
         match self {
             Fill::Absent => Paint::fill(ColorToken::Background)

@@ -14,7 +14,7 @@ const FONT_SIZES: FontSizes = FontSizes {
     headline: (0.42, 23.0),
     note: (0.28, 15.0),
 };
-/// The sizes that leave room for four lines.
+/// Smaller font sizes, which leave room for four lines.
 const DENSE_FONT_SIZES: FontSizes = FontSizes {
     name: (0.27, 15.0),
     headline: (0.38, 21.0),
@@ -32,7 +32,7 @@ const HATCH_OPACITY: f64 = 0.3;
 /// The farthest that the text in a diamond moves up.
 const MAX_LIFT: f64 = 6.0;
 
-/// Font sizes: relative to half the node's height, and at most.
+/// Font sizes, each as a fraction of half the node's height and a maximum size.
 struct FontSizes {
     name: (f64, f64),
     headline: (f64, f64),
@@ -65,15 +65,17 @@ pub enum NodeForm {
 /// The words of a node. Each list has alternative wordings, longest first.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct NodeText {
-    /// All that a very small node shows.
+    /// The node's number, which is the only text of a very small node.
     pub number: String,
     pub name: Vec<String>,
-    /// The role, which is the first note unless it can be a tag.
+    /// The node's role. It is drawn outside the node if `has_tag_place` is set, and otherwise
+    /// as the first note.
     pub role: Vec<String>,
-    /// There is a place for a tag outside the node.
+    /// Whether there is a place outside the node for a *tag*, a label with its role.
     pub has_tag_place: bool,
     pub headline: Vec<String>,
-    /// The headline only says that there is no value, and is small and gray.
+    /// Whether the headline is only a placeholder for a missing value. It is then drawn small, and gray
+    /// unless the node's fill is solid.
     pub is_blank: bool,
     /// The node often has two notes, so all its lines are a little smaller.
     pub is_dense: bool,
@@ -96,7 +98,8 @@ pub struct NodeShapes {
     pub body: Vec<Shape>,
     pub headline: Option<Shape>,
     pub notes: Vec<Shape>,
-    /// The tag and the notes for which there is no room inside, followed by the headline if there is none for that either.
+    /// The text that must be drawn outside the node: the role and the notes that are not inside, followed by
+    /// the headline if that did not fit either.
     pub overflow: Vec<Note>,
 }
 
@@ -243,7 +246,8 @@ impl NodeMark {
         self.body(styled_text(center, &text, self.style(size).bold()))
     }
 
-    /// Returns `None` unless the name, the headline and all of `notes` fit.
+    /// Draws the node with `name`, its headline and `notes` inside. Returns `None` unless all of them fit, or
+    /// if the node's number would be the only text.
     fn fit(&self, name: &[String], notes: &[Note]) -> Option<NodeShapes> {
         let headline = &self.text.headline[..];
         let is_bare_number = name.first() == Some(&self.text.number);
@@ -305,7 +309,8 @@ impl NodeMark {
         lines.iter().map(set).collect()
     }
 
-    /// A long last line moves toward the wide middle of a diamond, until the name is as close to the rim.
+    /// Returns how far to move the text in a diamond up, so that a long last line is nearer to
+    /// the wide middle.
     fn lift(&self, lines: &[Line]) -> f64 {
         let (NodeForm::Diamond(size), [name, _, .., last]) = (self.form, lines) else {
             return 0.0;

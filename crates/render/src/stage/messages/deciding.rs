@@ -35,8 +35,8 @@ pub(super) struct DecidingVote {
 }
 
 impl DecidingVote {
-    /// Returns the votes that have completed a quorum at this very instant. A step that hides the status has its own
-    /// narrator, which may rest here to speak of another vote.
+    /// Returns the votes that completed a quorum exactly at the cursor's time. Returns none in manual mode,
+    /// or if the status is hidden, since an extension may then be pausing here to explain another vote.
     pub(super) fn find_all(run: &Run, layout: &StageLayout) -> Vec<DecidingVote> {
         let vote = |site: Site| {
             let (voter, at) = site.routing.deciding_vote?;

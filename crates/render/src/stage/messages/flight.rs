@@ -1,4 +1,5 @@
-//! Leads each message along its path, and a vote on into the seat that it is going to take.
+//! Computes where each message in flight is on its path. A vote continues from there to its
+//! seat in the count.
 
 use std::collections::BTreeMap;
 use std::f64::consts::{PI, TAU};
@@ -17,14 +18,14 @@ use crate::geometry::{Point, QuadBezier, Rect, point};
 use crate::layout::{Arrangement, StageLayout};
 use crate::stage::edges::CROSS_DISTANCE;
 
-/// The distance from the end of its path at which the first message waits for a paused node, and that
-/// between the further ones on the same path.
+/// The spacing of messages queued at a paused node: the distance of the first from the end of its path, and
+/// the distance between the following ones.
 const QUEUE_DISTANCES: (f64, f64) = (12.0, 9.0);
 const MAX_QUEUE_POSITION: usize = 5;
-/// A vote's flight ends this far above the center of its seat, since a vote that sits there has been counted.
+/// A vote in flight stops this far above its seat's center, because one in the seat would look counted.
 const HOVER_HEIGHT: f64 = 14.0;
-/// The largest share of its time in which a vote goes from the end of its path to its seat. The votes of one
-/// count share that part of the way, and would cover each other there.
+/// The largest fraction of a vote's flight time spent between the end of its path and its seat. It is small
+/// because the votes of one count share that stretch, and would cover each other there.
 const MAX_SEATING_SHARE: f64 = 0.25;
 /// How high a vote rises above the seats that it passes.
 const MAX_LIFT: f64 = 22.0;
@@ -49,8 +50,8 @@ pub(super) struct Flight<'a> {
     pub position: Point,
 }
 
-/// Returns the flights of the messages that have a place in the layout. Unless `is_detailed`, they keep to
-/// their paths, and `covered` is not computed.
+/// Returns the path and position of each message that the layout can show. Unless `is_detailed` is set, votes
+/// do not continue to their seats, and `covered` stays 0.
 pub(super) fn flights<'a>(
     run: &Run,
     messages: &[InFlightMessage],

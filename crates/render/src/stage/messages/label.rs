@@ -22,7 +22,7 @@ use crate::picture::{Anchor, ColorToken, Paint, Picture, TextStyle};
 use crate::stage::marks::styled_text;
 use crate::text_metrics::{shortenings, text_width};
 
-/// That of a pill. A canvas takes longer to change its font than to draw a text.
+/// The same size as a pill's text, because changing a canvas's font takes longer than drawing a text.
 const FONT_SIZE: f64 = PILL_FONT_SIZE;
 const LINE_HEIGHT: f64 = 19.0;
 /// The margins of a label around its text, for both ends together.
@@ -67,7 +67,8 @@ impl Label {
         }
     }
 
-    /// Returns the text without what a pill says, which is its start or its value.
+    /// Returns the label's text without the part that `pill` already shows: its beginning, or
+    /// the written value.
     fn without(&self, pill: &str) -> String {
         if let Some(rest) = self.text.strip_prefix(pill) {
             return as_detail(rest).to_owned();
@@ -197,7 +198,7 @@ impl Labels {
             && !(layout.block_tree.is_some() || message.queued || is_at_crack || is_named_by_pill)
     }
 
-    /// Returns the wordings of a label, longest first, as far as they say more than the message's pill.
+    /// Returns the wordings of a label in order of preference, without the text that the message's pill has.
     /// The last detail moves to a second line before it is left out.
     fn texts(&self, one: &Drawn) -> Vec<String> {
         let message = &one.flight.message;

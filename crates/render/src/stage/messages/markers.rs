@@ -19,7 +19,7 @@ const MAX_FULL_SIZE_MARKERS: usize = 400;
 /// circles.
 const MAX_SHAPED_MARKERS: usize = 1_500;
 
-/// Keeps markers smaller than nodes, especially in the tightly packed block tree layout.
+/// Returns the radius of a marker. It is smaller than a node's, especially in the tightly packed block tree.
 pub(super) fn radius(layout: &StageLayout) -> f64 {
     let relative_size = if layout.block_tree.is_some() {
         0.18

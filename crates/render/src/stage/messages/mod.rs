@@ -1,10 +1,10 @@
-//! Draws the objects that move between events: messages in flight and election timers. They pass beneath
-//! the nodes, the clients and the words of the counts.
+//! Draws the objects that move between events: messages in flight, election timers and leases. They pass
+//! beneath the nodes, the clients and the text of the counts.
 //!
-//! Every layout animates a message in the same way. Its `part` in the counts on show decides how it looks, and
-//! the layout supplies only its `path`. A `flight` leads it along that path and, if it is a vote, on into its
-//! seat. It is drawn as a `token` on one line, or on a crowded stage as one of the small `markers`. What a token
-//! has no room for goes into a `label`, which one message of each group has.
+//! Every layout animates a message in the same way. `part` classifies it by its relation to the counts on the
+//! stage, `path` finds its curve in the layout, and `flight` computes its position. `token` draws it as a
+//! pill or a chip, or `markers` as a small symbol if the stage is crowded. `label` adds the text that does
+//! not fit into a token.
 //!
 //! Positions depend only on the run's cursor. State is kept between frames only as a cache.
 
@@ -44,9 +44,9 @@ const MAX_DETAILED_MESSAGES: usize = 60;
 const LINE_WIDTH: f64 = 2.2;
 const LINE_OPACITY: f64 = 0.65;
 const ARROWHEAD_SIZE: f64 = 11.0;
-/// The line of a message to a cell of a log ends this far before the message does, so as not to cross its text.
+/// The arrow of a message to a log cell stops this far before the end of its path, to avoid the cell's text.
 const CELL_SHORTFALL: f64 = 20.0;
-/// The opacity of the messages in flight while the deciding vote has the stage.
+/// The opacity of the messages in flight while the vote that completed a quorum is highlighted.
 const DIMMED_OPACITY: f64 = 0.35;
 
 /// The context in which moving objects are drawn.
@@ -190,8 +190,8 @@ impl MessageLayer {
     }
 }
 
-/// Draws an arrow along the whole way of a token. A marker has only a trail, and so has a token on the edge of
-/// a flowchart, which is an arrow already.
+/// Draws the line of a message. A token gets an arrow along its whole path. A marker gets only a trail behind
+/// it, and so does a token on a flowchart's edge, which is already an arrow.
 fn draw_line(picture: &mut Picture, drawn: &Drawn, opacity: f64, context: DrawContext) {
     let (layout, flight) = (context.layout, drawn.flight);
     let Flight { message, path, .. } = *flight;

@@ -1,4 +1,5 @@
-//! Decides which part a message plays in the counts on show.
+//! Classifies a message by its relation to the counts on the stage, which decides how
+//! prominently it is drawn.
 
 use quorate_core::ids::{Endpoint, NodeId};
 use quorate_protocol_api::view_model::MessageKind;
@@ -11,7 +12,7 @@ use crate::layout::count::CountAreas;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Part {
-    /// A vote on its way to a count on show.
+    /// A vote on its way to a count that the stage shows.
     Vote,
     /// A vote for a phase or an attempt that is over.
     LateVote,
@@ -19,11 +20,12 @@ pub(super) enum Part {
     Other,
     /// A message that has nothing to do with the counts, but changes what its receiver shows.
     News,
-    /// A heartbeat, or anything else that must not be taken for part of a count.
+    /// A heartbeat, or any other message that could be mistaken for part of a count. It is
+    /// drawn as a gray dot.
     Incidental,
 }
 
-/// A count on the stage, or the place of one in a flowchart.
+/// A count on the stage, with its state and its geometry. In a flowchart, it may be a still empty hexagon.
 #[derive(Clone, Copy)]
 pub(super) struct Site<'a> {
     pub routing: &'a Routing,
@@ -44,7 +46,7 @@ impl StageLayout {
     }
 }
 
-/// Returns the part of a message, and the site of the count to which it is related.
+/// Returns the `Part` that a message plays, and the count that it belongs to, if any.
 pub(super) fn classify<'a>(
     run: &Run,
     layout: &StageLayout,
@@ -89,7 +91,7 @@ pub(super) fn classify<'a>(
     }
 }
 
-/// A message beside a count whose collector sends or receives it.
+/// A message together with the state of a count whose collector sends or receives it, for classifying it.
 pub(super) struct Context<'a> {
     run: &'a Run,
     routing: &'a Routing,
@@ -193,7 +195,7 @@ impl<'a> Context<'a> {
         })
     }
 
-    /// Returns whether the collector has sent the message on deciding, or later.
+    /// Returns whether the collector sent the message in the step in which it decided, or later.
     pub(super) fn follows_decision(&self) -> bool {
         let is_later = |(step, _)| self.send_step() >= Some(step);
         self.message.from.node() == self.routing.collector

@@ -24,7 +24,8 @@ const ARCH_SLOPE: f64 = 0.06;
 pub(super) struct PathFinder<'a> {
     run: &'a Run,
     layout: &'a StageLayout,
-    /// Whether there are few enough messages for the lane beside the logs.
+    /// Whether there are few enough messages to route them through the lane, the strip right of
+    /// the log entries.
     has_lane: bool,
     /// The path from each sender to each receiver. Finding a way past the other nodes is expensive, and
     /// thousands of messages can share a few links.
@@ -41,7 +42,8 @@ impl<'a> PathFinder<'a> {
         }
     }
 
-    /// Returns `None` if the layout has no place for the message. A path to another side ends at the crack.
+    /// Returns a message's path, or `None` if the layout has none for it. A path to another
+    /// side ends at the crack.
     pub(super) fn path(&mut self, message: &InFlightMessage, part: Part) -> Option<CubicBezier> {
         let layout = self.layout;
         let InFlightMessage { from, to, .. } = *message;
@@ -89,7 +91,8 @@ impl<'a> PathFinder<'a> {
         Some(CubicBezier([start, control(0.15), control(0.85), end]))
     }
 
-    /// In a flowchart, only the messages of a chart's collector and of its clients have an edge.
+    /// Returns the flowchart edge on which a message travels. Only the messages of a chart's collector and of
+    /// its clients have one.
     fn on_edge(&self, flow: &FlowLayout, message: &InFlightMessage) -> Option<CubicBezier> {
         let chart = flow.chart_of(message.from.node().or(message.to.node())?)?;
         let routing = &chart.routing;
@@ -146,8 +149,8 @@ impl<'a> PathFinder<'a> {
         }
     }
 
-    /// Beside the logs, an entry ends in its cell, and any other message at the end of its recipient's row.
-    /// A vote stays out of the cells, even if it brings entries.
+    /// Returns a message's path through the lane of the log layout. A message with entries ends in the cell
+    /// of the first one. A vote, or any other message, ends after the last column of its recipient's row.
     fn in_lane(
         &self,
         grid: &LogGrid,
@@ -181,8 +184,8 @@ impl<'a> PathFinder<'a> {
         })
     }
 
-    /// Such a loss has no cross. The row already says that its node is down, and a cross at the end of its
-    /// log would seem to be about the last entry.
+    /// Returns whether the message was lost because its receiver was down. The log layout draws no cross for
+    /// it: the row already shows that the node is down, and a cross would seem to be about the last entry.
     fn has_met_down_node(&self, message: &InFlightMessage) -> bool {
         let status = self
             .run

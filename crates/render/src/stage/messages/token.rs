@@ -52,7 +52,7 @@ pub(in crate::stage) enum Token {
         fill: Fill,
     },
     BlankPill(Fill),
-    /// It is struck out if it is red, like the seat of a no vote.
+    /// A vote, labeled with its voter's number. A red one is struck out, like the seat of a no vote.
     Chip {
         voter: NodeId,
         fill: Fill,
@@ -147,8 +147,8 @@ impl Token {
         *fill
     }
 
-    /// Returns how far the token has unfolded on its flight. The pills of one broadcast start close together,
-    /// so wide ones take longer, but never more than a part of their path.
+    /// Returns how far the token has grown to its full size since it was sent, from 0 to 1. The pills of one
+    /// broadcast start close together, so wider ones grow more slowly. A chip always has its full size.
     pub(super) fn unfolded(&self, flight: &Flight) -> f64 {
         let half_width = match self {
             Token::Pill { text, size, .. } => text_width(text, *size) / 2.0,
@@ -225,7 +225,7 @@ impl Pill<'_> {
         self.label?.write.as_ref()
     }
 
-    /// Returns the decided write, if the message brings the news of it.
+    /// Returns the decided write, if the message announces that decision.
     fn decision(&self) -> Option<Command> {
         let message = &self.flight.message;
         // A vote may complete its receiver's quorum, but is not itself a decision.
@@ -336,7 +336,8 @@ impl Pill<'_> {
         transfer_in(self.run, self.flight.message.message)
     }
 
-    /// Beside the logs, names what a message carries like the cell that it will become.
+    /// Returns the pill's text in the log layout: the entries or the snapshot that the message carries, or
+    /// the number of a repeated request. Returns `None` for other messages and layouts.
     fn in_logs(&self) -> Option<String> {
         let (grid, lang) = (self.context.layout.log_grid.as_ref()?, self.context.lang);
         let message = &self.flight.message;

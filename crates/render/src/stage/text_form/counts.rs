@@ -14,7 +14,8 @@ use crate::layout::cards::has_condition_card;
 use crate::stage::{bands, flow, keys, load};
 
 impl Writer<'_> {
-    /// Describes the parts of a flowchart other than its nodes and a count that has begun.
+    /// Describes a side's flowchart: its request, its collector, its active steps, and its count if that is
+    /// still empty. The nodes and a count that has begun are described separately.
     pub(super) fn chart(&self, side: usize) -> Vec<String> {
         let Some((chart, view)) = self.charts.get(side).zip(self.cluster.flow.as_ref()) else {
             return Vec::new();

@@ -52,7 +52,9 @@ impl Writer<'_> {
         said
     }
 
-    /// Spares the listener of a large cluster from going through its nodes, if they fall into a few groups.
+    /// Returns one statement for each group of nodes in the same state, so that a listener need
+    /// not hear every node. `nodes` holds each node's name and phrases. The result is empty for
+    /// a small or too varied cluster.
     pub(super) fn summary(&self, nodes: &[Vec<String>]) -> Vec<String> {
         if nodes.len() <= MAX_SEPARATE_NODES {
             return Vec::new();
@@ -166,7 +168,8 @@ impl Writer<'_> {
         phrases.extend(keys(true).map(|keys| msg!("text_form.keys.awaited", keys = keys)));
     }
 
-    /// Adds what the node's place on the stage says.
+    /// Adds what the drawing conveys by position: the node's place in a membership change, its row and column
+    /// in a grid, its data center and its side.
     fn add_place(&self, phrases: &mut Vec<LocalizedMsg>, node: &NodeDetail) {
         let (cluster, id) = (self.cluster, node.id);
         if self.layout == LayoutName::Logs {

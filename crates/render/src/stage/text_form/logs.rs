@@ -13,7 +13,7 @@ use quorate_view::{Layer, NodeDetail, UnappliedWrite};
 use super::{MAX_SEPARATE_NODES, Writer, group_nodes};
 use crate::stage::logs::{commit_mark_name, indices};
 
-/// The earlier slots of a longer log share one column.
+/// The most slots that get a column of their own. The earlier slots of a longer log share one.
 const MAX_SLOT_COLUMNS: Slot = 12;
 
 /// The logs, with a row for each node and a column for each index.

@@ -37,8 +37,8 @@ pub struct TextForm {
 }
 
 impl TextForm {
-    /// Timers and leases are described only if playback `is_paused`, since every heartbeat would otherwise make a
-    /// screen reader start over.
+    /// Describes `cluster` as `layout` shows it. Timers and leases are included only if playback `is_paused`,
+    /// since every heartbeat would otherwise make a screen reader start over.
     pub fn new(cluster: &ClusterView, layout: LayoutName, is_paused: bool, lang: Lang) -> TextForm {
         let writer = Writer::new(cluster, layout, is_paused, lang);
         let nodes = Vec::from_iter(cluster.nodes.iter().map(|it| writer.node(it)));
@@ -72,8 +72,8 @@ impl TextForm {
         }
     }
 
-    /// Returns the text of a still picture. It has no buttons to name, so its nodes and the clients that it shows
-    /// are among the statements.
+    /// Describes a still picture of the cluster. Unlike the stage, it has no buttons that carry the
+    /// descriptions of the nodes and clients, so those are put first among the statements.
     pub fn of_picture(cluster: &ClusterView, layout: LayoutName, lang: Lang) -> TextForm {
         let mut text = TextForm::new(cluster, layout, true, lang);
         let clients = cluster.clients.iter().zip(&text.clients);

@@ -1,4 +1,5 @@
-//! Describes the sides of a partition, and the links that are not like the others.
+//! Describes the sides of a partition, the faulty links, and which nodes each twin of a
+//! Byzantine node talks to.
 
 use quorate_core::ids::Endpoint;
 use quorate_core::localized::LocalizedMsg;
@@ -8,7 +9,7 @@ use quorate_run::endpoint_label;
 use super::Writer;
 use crate::stage::links::{LinkCondition, degradation_label, faulty_links};
 
-/// Further faulty links are only counted.
+/// The most faulty links that are described one by one. The rest are only counted.
 const MAX_NAMED_LINKS: usize = 10;
 
 impl Writer<'_> {
