@@ -3,9 +3,9 @@
 //! A message passes through `send`, `put_in_flight`, the event queue, `on_arrival` and `deliver`.
 //! `run_step` then calls the protocol, whose outputs lead back to `send`.
 //!
-//! `send` drops a message if its link is cut or the network loses it at random, and `deliver` drops one
-//! whose receiver is down. An action, such as a cut, also drops messages that are already in flight
-//! (see the `apply` module). The sender is never told.
+//! `send` marks a message as lost if its link is cut or the network loses it at random, and `put_in_flight`
+//! then does not queue it. `deliver` drops one whose receiver is down. Cutting a link also drops the messages
+//! in flight on it (see `cut` in the `apply` module). The sender is never told.
 //!
 //! A twin is one of the copies that make up a Byzantine node (see the `byzantine` module). An
 //! honest node has only twin 0, the node itself.
@@ -266,7 +266,8 @@ impl<P: Protocol> World<P> {
                 self.digest.add(&(tag::SENT_RESPONSE, from, id, response));
             }
         }
-        // A lost message travels halfway, so that the animation shows where it was going.
+        // A lost message is never queued. Its loss is reported for the time at which it would be halfway, so
+        // that the animation can show where it was going.
         let halfway = Micros(self.now.0 + (transmission.due.0 - self.now.0) / 2);
         let lost = match (self.network.is_blocked(from, to), transmission.lost) {
             (true, _) => Some((halfway, LossReason::Cut)),
@@ -288,7 +289,8 @@ impl<P: Protocol> World<P> {
         self.put_in_flight(key, body, due, lost, observer);
     }
 
-    /// Reports a message to the observer and schedules its arrival, unless it is lost.
+    /// Reports a message to the observer, and schedules its arrival at `due`. If `lost` gives the time and
+    /// the reason of a loss, the message is only reported, and so never arrives.
     pub(crate) fn put_in_flight(
         &mut self,
         key: MessageKey,

@@ -1,8 +1,8 @@
 //! A complete protocol in one file: the nodes agree on a single write by a majority vote.
 //!
-//! The node that receives a client's request proposes it to all others, and every node votes for the
-//! first proposal that it sees. A proposal with the votes of a majority is committed. Any two majorities
-//! share a node, so no second proposal can be, provided that nodes remember their votes. If the votes are
+//! The node that receives a client's request proposes it to all others, and every node votes for the first
+//! proposal that it sees. A proposal with the votes of a majority is committed. Any two majorities share a
+//! node, so no second proposal can be committed, provided that nodes remember their votes. If the votes are
 //! split, nothing is ever committed.
 //!
 //! `docs/rust-protocols.md` leads from a copy of this crate to a protocol of your own.

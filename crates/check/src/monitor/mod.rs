@@ -267,8 +267,9 @@ impl Monitor {
         }
     }
 
-    /// Handles a revoked decision. Another value may now be decided for the slot without violating
-    /// agreement.
+    /// Handles `ProtocolEvent::Reverted`, by which a node takes back a decision. Another value may now be
+    /// decided for the slot without violating agreement. If the command is `lost`, that is a violation of its
+    /// own.
     fn on_revoked(&mut self, node: NodeId, slot: Slot, log_command: LogCommand, lost: bool) {
         if self
             .decided
@@ -323,6 +324,9 @@ impl Monitor {
 
     /// Checks agreement: the first decision for a slot is remembered, and each later one, by any node,
     /// must have the same value. A first decision is also checked for durability.
+    ///
+    /// The remembered value is replaced if a later decision contradicts it while some quorum has no copy of
+    /// it. It is forgotten if a node reverts it, or if `archive` overflows.
     fn on_decided<P: Protocol>(
         &mut self,
         world: &World<P>,
@@ -349,7 +353,7 @@ impl Monitor {
             if protocol.quorum_disjoint_from(decision.holders).is_none() {
                 return;
             }
-            // No quorum stored the first value, so the cluster continues with the new value. The
+            // Some quorum has no copy of the first value, so the cluster continues with the new value. The
             // decisions in later slots are lost as well.
             self.decided.remove_from(slot);
         }
@@ -489,7 +493,8 @@ impl Monitor {
     }
 }
 
-/// Returns the violation of agreement if two decisions for one slot have different values.
+/// Returns the violation of agreement if two decisions for one slot have different values. Equal commands
+/// from different requests are different values, unless the protocol sets `compares_only_commands`.
 fn disagreement(
     protocol: &impl Protocol,
     slot: Slot,

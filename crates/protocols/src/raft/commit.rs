@@ -28,8 +28,8 @@ impl StepContext<'_, Raft> {
         if self.volatile.commit_index == log.end() {
             return;
         }
-        // The paper's N is the highest index that a quorum stores. If there is none, the rules fail
-        // for the last entry.
+        // The paper's N is the highest index that a quorum stores. If no uncommitted entry is on a quorum,
+        // check the last one anyway, so that the app can show why it is not committed.
         let mut uncommitted = self.volatile.commit_index + 1..=log.end();
         let on_quorum = uncommitted.rfind(|&index| log.members().is_quorum(replicas(index)));
         let index = on_quorum.unwrap_or(log.end());

@@ -156,7 +156,8 @@ impl StepContext<'_, Raft> {
             self.reset_election_timer();
         }
         let response = Message::RequestVoteResponse {
-            // A vote counts in the candidate's term, even if an override grants it in an old one.
+            // A vote carries the candidate's term. That is older than this node's term only if the user has
+            // overridden a rule to force the vote.
             term: if casts_vote {
                 term
             } else {
@@ -169,8 +170,9 @@ impl StepContext<'_, Raft> {
         self.out.send(candidate, response);
     }
 
-    /// Records a voter's answer. `term` is the voter's term, and `request_term` the one that it was asked
-    /// about, which tells an answer in this election from a late one in an earlier election.
+    /// Records a voter's answer. A real vote counts only if `term`, the term in which it was cast, is the
+    /// current one. `request_term` is the term that the voter was asked about. It serves to ignore PreVotes
+    /// and refusals that belong to an earlier election.
     pub(super) fn on_request_vote_response(
         &mut self,
         from: NodeId,
@@ -200,8 +202,8 @@ impl StepContext<'_, Raft> {
         self.count_votes();
     }
 
-    /// Counts the votes so far. With a quorum, a pre-candidate starts the real election, and a candidate
-    /// becomes the leader.
+    /// Reports the votes recorded so far, and checks whether they are a quorum. If they are, a pre-candidate
+    /// starts the real election, and a candidate becomes the leader.
     fn count_votes(&mut self) {
         match self.volatile.role {
             Role::PreCandidate(tally) => {

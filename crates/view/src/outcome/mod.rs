@@ -1,9 +1,10 @@
 //! Decides what has become of each request, attempt and side of the network.
 //!
 //! This is the only module that turns the raw facts of a run into a verdict. Those facts are the fates of
-//! writes, the outcomes that collectors report in their tallies, and the result of the probe. The
-//! verdicts are data without text. [`wording`](crate::wording) puts each into words, and the sentence, the
-//! counts, the clients' cards, the sequence diagram and the captions only present those words.
+//! writes, the *tallies* in which nodes report the votes that they have counted, and the result of the
+//! *probe*, which tries repairs and failures on a copy of the cluster. The verdicts are data without text.
+//! [`wording`](crate::wording) puts each into words, and the sentence, the counts, the clients' cards, the
+//! sequence diagram and the captions only present those words.
 //!
 //! | Question | Answer |
 //! |---|---|
@@ -14,9 +15,9 @@
 //! | Is this event an election, a decision or a discarded write? | `Milestone` |
 //! | What does this client know? | [`ClientOutcome`], from the [`Answer`] that it has got |
 //!
-//! Each builds on the one before it: an [`Answer`] classifies a response, a [`RequestSummary`] adds the fate
-//! of the write, and a [`RequestOutcome`] adds the circumstances. The attempts of a request are then judged in
-//! the light of that outcome. Nothing is adjusted afterward.
+//! The verdict on a request is built in three steps: an [`Answer`] classifies a response, a
+//! [`RequestSummary`] adds the fate of the write, and a [`RequestOutcome`] adds the circumstances. The
+//! attempts of a request are then judged in the light of that outcome. Nothing is adjusted afterward.
 
 mod answer;
 mod attempt;
