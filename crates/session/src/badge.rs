@@ -24,7 +24,8 @@ pub enum Badge {
 }
 
 impl Badge {
-    /// Returns the most serious warning, unless it would reveal what is hidden.
+    /// Returns the most serious warning, or `None` if there is none or the extension hides the run's outcome
+    /// or properties.
     pub fn new(panels: &PanelData) -> Option<Badge> {
         if panels.hidden.includes_outcome() || !panels.cluster.shows(Layer::Properties) {
             return None;

@@ -53,7 +53,7 @@ impl Part {
         }
     }
 
-    /// Returns `true` if a URL with this query and link can show nothing without the part.
+    /// Returns `true` if this part must be downloaded before a URL with this query and link can be shown.
     pub fn is_needed_by_url(self, query: &str, link: Option<&UrlFragment>, lang: Lang) -> bool {
         match self {
             Part::Chinese => link.and_then(|link| link.lang).unwrap_or(lang) == Lang::Zh,
@@ -74,7 +74,8 @@ fn only_embeds(query: &str) -> bool {
     names.contains(&"embed") && names.iter().all(|name| matches!(*name, "embed" | "keys"))
 }
 
-/// Returns `true` if a link uses only early protocols and gives none of them an initial state.
+/// Returns `true` if a link uses only protocols whose code comes with the first screen, and gives none of
+/// them an initial state.
 fn is_ordinary(link: &UrlFragment) -> bool {
     let is_ordinary = |scenario: Scenario| {
         registry::is_early(&scenario.protocol) && scenario.initial_state.is_none()

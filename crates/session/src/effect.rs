@@ -44,7 +44,7 @@ pub enum BrowserEffect {
     ApplyPreferences,
     /// The active run was replaced.
     RunReplaced,
-    /// The view was switched.
+    /// The top-level view was switched, for example from Explore to a presentation.
     ViewChanged,
     /// Opens this page in a second window, with the payload as its query.
     OpenWindow(&'static str),

@@ -131,7 +131,8 @@ impl FileState {
         self.shown_hash().is_some()
     }
 
-    /// Returns `true` if the file that was fetched is on screen already.
+    /// Returns `true` if `bytes`, the contents of the file that is being fetched, equal the version on
+    /// screen.
     pub(crate) fn is_shown(&self, bytes: &[u8]) -> bool {
         self.shown_hash().is_some_and(|shown| shown == hash(bytes))
     }

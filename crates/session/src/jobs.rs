@@ -22,11 +22,11 @@ pub const MAX_PARALLEL_JOBS: usize = 4;
 
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Job {
-    /// A job that the extension has encoded, and runs.
+    /// A job of the extension, as bytes that only the extension's own function decodes and runs.
     Extension(Vec<u8>),
     /// Searches for counterexamples. This job is resumable.
     Search(SearchJob),
-    /// Runs each sweep with the given number of seeds. This job is resumable.
+    /// Runs *sweeps*: simulates each scenario with the given number of seeds. This job is resumable.
     Sweep(Vec<EncodedSweep>, u32),
 }
 

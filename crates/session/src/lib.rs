@@ -8,9 +8,9 @@
 //! has open is a [`Document`], which the [`ActiveRun`] holds together with everything derived from it.
 //!
 //! A *run* is a recorded simulation of a scenario. Its *cursor* is the position on screen, and the *stage*
-//! shows the cluster there. A *preset* is a built-in scenario, and a *sandbox* is a run
-//! for free experimentation. A *clicker* is a
-//! presenter's remote control, which sends the Page Down and Page Up keys.
+//! shows the cluster there. A *preset* is a built-in scenario, and a *sandbox* is a run in which nothing
+//! happens until the user acts. A *clicker* is a presenter's remote control, which sends the Page Down and
+//! Page Up keys. A *view* is one of the app's top-level screens: guided, Explore or presentation.
 
 pub mod active_run;
 pub mod badge;
@@ -58,5 +58,6 @@ pub use toast::ToastKind;
 /// A monotonic clock, in milliseconds.
 pub type Clock = fn() -> f64;
 
-/// Decodes text in GBK, or returns `None` if it is invalid. The browser has the tables for this.
+/// Decodes text in GBK, a Chinese encoding, or returns `None` if it is invalid. The browser supplies this
+/// function, because it already has the tables.
 pub type DecodeGbk = fn(&[u8]) -> Option<String>;

@@ -1,4 +1,5 @@
-//! Preferences: the language, the theme, motion, shortcuts, the side panel and the chain of phases.
+//! Preferences: the language, the theme, motion, shortcuts, the side panel and the list of phases beside a
+//! flowchart.
 
 use quorate_core::i18n::Lang;
 
@@ -22,7 +23,7 @@ pub(crate) struct Preferences {
     pub has_character_shortcuts: bool,
     /// Whether the user has left the side panel of the Explore view open.
     pub shows_details: bool,
-    /// Whether the user has turned on the chain of phases beside a flowchart.
+    /// Whether the user has turned on the list of a request's phases beside a flowchart.
     pub shows_phases: bool,
 }
 

@@ -1,6 +1,7 @@
 //! The state of the tabbed side panel.
 //!
-//! An inspected selection shows the Inspect tab for as long as it lasts. The panel then returns to the user's choice.
+//! Inspecting an object shows the Inspect tab for as long as the object stays selected. The panel then
+//! returns to the tab that the user had chosen.
 
 use crate::{Panel, Selection};
 
@@ -36,7 +37,7 @@ impl SidePanel {
         *self = SidePanel::default();
     }
 
-    /// Switches to the Inspect tab while `selection` lasts. An extension's panel stays visible.
+    /// Shows the Inspect tab for as long as `selection` stays selected. An extension's panel is not replaced.
     pub(crate) fn inspect(&mut self, selection: Selection) {
         let keeps_tab = matches!(
             self.choice,

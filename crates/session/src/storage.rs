@@ -15,7 +15,7 @@ pub(crate) const PUBLIC_URL_KEY: &str = "quorate-public-url";
 pub(crate) const LAYOUT_KEY: &str = "quorate-layout";
 /// Key that says whether the user has left the side panel of the Explore view open.
 pub(crate) const DETAILS_KEY: &str = "quorate-details";
-/// Key that says whether the user has turned on the chain of phases.
+/// Key that says whether the user has turned on the list of phases beside a flowchart.
 pub(crate) const PHASES_KEY: &str = "quorate-phases";
 /// Key that says whether the user has turned off the shortcuts that are a single character.
 pub(crate) const SHORTCUTS_KEY: &str = "quorate-shortcuts";

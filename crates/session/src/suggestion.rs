@@ -1,8 +1,8 @@
 //! What to try next in the default sandbox.
 //!
-//! The suggestions tell one story. The user first kills nodes until a write is blocked, and brings them back.
-//! They then split the network, write on both sides, and let the minority's write time out. After the heal, a
-//! read returns the majority's value, and a lesson is offered.
+//! The suggestions form a fixed sequence. The user first kills nodes until a write is blocked, and brings
+//! them back. They then split the network, write on both sides, and let the minority's write time out. After
+//! the heal, a read returns the majority's value, and a lesson is offered.
 //!
 //! A suggestion is a function of the run at the cursor: it names the first thing that has not happened in
 //! it yet. So it needs no state, and it fits whatever the user has done, undone or opened.
@@ -40,7 +40,7 @@ pub enum Suggestion {
     Lesson,
 }
 
-/// The button that is filled, to show what to press next.
+/// The button that is highlighted with a solid fill, to show what to press next.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FilledButton {
     /// Each client's first button, which writes or lets its request time out.
@@ -51,7 +51,7 @@ pub enum FilledButton {
     /// The tool that enters this mode.
     Tool(PointerMode),
     Heal,
-    /// The button that is part of a suggestion or a prompt, if it has one.
+    /// The button inside the text of the suggestion or of a tool's prompt, if that has one.
     InNextStep,
 }
 
@@ -147,7 +147,7 @@ impl Suggestion {
         }
     }
 
-    /// Returns the button that the text names.
+    /// Returns the button that this suggestion tells the user to press.
     pub fn button(self) -> FilledButton {
         match self {
             Suggestion::Write(client)

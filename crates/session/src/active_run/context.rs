@@ -14,7 +14,7 @@ use quorate_sim::scenario::Scenario;
 use super::ActiveRun;
 use crate::{Pane, Selection};
 
-/// What commands and notices refer to: the current branch and the selected pane.
+/// The current branch and the selected pane, to which the user's commands and some toasts refer.
 pub(super) struct CommandContext {
     id: CommandContextId,
     /// Identifies the current branch. The value comes from [`Run::branch_identity`].

@@ -58,7 +58,7 @@ impl ActiveRun {
         self.sync_context();
     }
 
-    /// Moves a new sandbox to where it is ready for the first write.
+    /// Advances a new sandbox until it is ready for the first write, for example past the first election.
     pub(crate) fn advance_until_ready(&mut self) {
         sandbox::advance_until_ready(self.simulation.run_mut());
     }

@@ -61,7 +61,8 @@ impl ActiveRun {
         }
     }
 
-    /// Starts playback after an action in manual mode, such as the delivery of a message.
+    /// Starts playback after an action in manual mode, such as the delivery of a message, unless the run
+    /// waits at a question.
     ///
     /// If the schedule has later actions, playback pauses as soon as nothing moves, so that they
     /// are not performed. Otherwise it need not pause, because time stops by itself when there is
@@ -88,8 +89,8 @@ impl ActiveRun {
         Ok(())
     }
 
-    /// Selects the node whose timer `actions` have fired, or the coordinator if they have turned
-    /// manual mode on.
+    /// In manual mode, selects the node whose timer `actions` have fired. If they have turned manual mode on
+    /// and nothing is selected, selects the coordinator.
     pub(super) fn follow_actions(&mut self, actions: &[Action]) {
         let node = actions.iter().find_map(|action| match *action {
             Action::FireTimer { node, .. } => Some(node),
@@ -101,7 +102,8 @@ impl ActiveRun {
         self.show_conversation(node);
     }
 
-    /// Selects the node to which a client has sent a request that was not yet pending in the earlier view `before`.
+    /// In manual mode, selects the recipient of a request that is pending now but was not in `before`, an
+    /// earlier state of the cluster.
     pub(crate) fn follow_requests(&mut self, before: &ClusterView) {
         let is_new = |client: &&ClientDetail| {
             let earlier = before.clients.get(client.id.index());

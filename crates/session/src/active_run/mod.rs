@@ -74,7 +74,8 @@ pub struct ActiveRun {
     /// The branch and pane that were selected at the last [`ActiveRun::sync_context`].
     context: CommandContext,
     constraints: Constraints,
-    /// A copy of the user's preference for the chain of phases.
+    /// Whether the user has turned on the *chain of phases*, the list of a request's phases beside a
+    /// flowchart. This is a copy of the preference.
     wants_phases: bool,
     ending: what_if::EndingCache,
 
@@ -91,7 +92,7 @@ pub struct ActiveRun {
 #[derive(Default)]
 struct Transient {
     pointer: PointerMode,
-    /// Whether the armed tool has been applied since it was armed.
+    /// Whether the active tool, such as Kill, has been applied to anything since the user activated it.
     has_used_tool: bool,
     /// The node to which the next request is sent.
     recipient: Option<NodeId>,
@@ -208,13 +209,14 @@ impl ActiveRun {
         }
     }
 
-    /// Changes what is hidden, and removes it from the panels at once.
+    /// Sets what the screen must not give away, such as the answer to a question, and rebuilds the panel data
+    /// without it.
     pub(crate) fn hide(&mut self, hidden: Hidden) {
         self.constraints.hidden = hidden;
         self.rebuild_panels();
     }
 
-    /// Returns the status, without what is hidden.
+    /// Returns the status, without the parts that the extension hides, such as the answer to a question.
     pub fn status(&self) -> Status {
         let mut status = self.hidden().conceal(&self.panels().status, self.now());
         if self.play_state.is_past_last_hold() {
@@ -293,7 +295,7 @@ impl ActiveRun {
         replay.filter(|replay| replay.branch == self.run().current_branch_id())
     }
 
-    /// Returns `true` if the user has added actions to the current branch.
+    /// Returns `true` if the user has added an action to the current branch, or has omitted a scheduled one.
     pub fn is_modified(&self) -> bool {
         self.run().departs_from_plan()
     }
@@ -306,8 +308,8 @@ impl ActiveRun {
         self.selected_key().filter(|_| is_sharded).unwrap_or(Key(0))
     }
 
-    /// Returns the layers that exports must hide too: those that would give away an answer or a solution, and
-    /// the chain of phases if it is off.
+    /// Returns the layers that exports must leave out as the screen does: those that would give away an
+    /// answer or a solution, and the phases beside a flowchart if they are turned off.
     pub fn withheld_layers(&self) -> Layers {
         let hidden = self.hidden_layers();
         let advice = self.hidden().includes_advice().then_some(Layer::Advice);
@@ -330,7 +332,8 @@ impl ActiveRun {
         }
     }
 
-    /// Returns one more than the largest value any client has tried to write.
+    /// Returns the value for the next write: one more than the largest value in a recent or scheduled write,
+    /// or 1 if there is none.
     pub fn next_value(&self) -> u32 {
         let requested = self
             .panels()

@@ -42,12 +42,14 @@ pub struct PanelData {
     pub branch: BranchId,
     /// What was hidden when the data was captured.
     pub hidden: Hidden,
-    /// The request and the collector that the user had chosen to see.
+    /// What the user had chosen when the data was captured: a request to show, a selected node, and the
+    /// recipient of the next request.
     pub choice: UserChoice,
 }
 
 impl PanelData {
-    /// Returns what the panels show by default, which leaves out the chain of phases.
+    /// Captures the data at the cursor of `run`, with nothing selected. Only the phases beside a flowchart
+    /// are hidden, as they are by default.
     pub fn capture(run: &Run, diagnosis: Option<Rc<Diagnosis>>) -> PanelData {
         let mut panels = PanelData::capture_showing(run, diagnosis, UserChoice::default());
         panels.hide(Hidden::Nothing, Layers::default().with(Layer::Steps));

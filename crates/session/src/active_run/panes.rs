@@ -60,7 +60,7 @@ impl ActiveRun {
         second.unwrap_or(&self.simulation)
     }
 
-    /// Returns the status of `pane`, without what is hidden.
+    /// Returns the status of the run in `pane`, without the parts that the extension hides.
     pub fn status_in(&self, pane: Pane) -> Status {
         match self.second().filter(|_| pane != self.own_pane()) {
             Some(second) => self.hidden().conceal(&second.panels().status, second.now()),
@@ -68,7 +68,8 @@ impl ActiveRun {
         }
     }
 
-    /// Returns the part of a pane's status that is on screen, if any. Screen readers get all of it.
+    /// Returns the status of the run in `pane` without the layers that the extension hides, or `None` if
+    /// nothing of it is left to show.
     pub fn visible_status(&self, pane: Pane) -> Option<Status> {
         self.status_in(pane)
             .without(self.constraints().hidden_layers)
@@ -84,7 +85,8 @@ impl ActiveRun {
         self.in_pane(self.selected_pane())
     }
 
-    /// Returns `true` unless the focused run is the second run of a comparison.
+    /// Returns `true` if the first run is in the selected pane. That is always so unless two setups are
+    /// compared and the second pane is selected.
     pub fn is_focused(&self) -> bool {
         self.second().is_none() || self.selected_pane() == self.own_pane()
     }

@@ -30,12 +30,12 @@ impl ActiveRun {
         }
     }
 
-    /// Plays up to `stop`, unless the user takes over on the way.
+    /// Starts playback, and pauses it at `stop`. Most other commands from the user cancel that pause.
     pub fn play_to(&mut self, stop: Stop) {
         self.play_state.play_to(stop);
     }
 
-    /// Returns where [`ActiveRun::play_to`] is heading.
+    /// Returns the stop that was passed to [`ActiveRun::play_to`], while playback is on its way there.
     pub fn requested_stop(&self) -> Option<Stop> {
         self.play_state.requested_stop()
     }
@@ -45,7 +45,7 @@ impl ActiveRun {
         self.play_state.release_stop();
     }
 
-    /// Pauses, and discards the requested stop, the pace and the planned hold.
+    /// Pauses, and discards all plans for further playback, such as the requested stop and the next hold.
     pub(crate) fn halt(&mut self) {
         self.play_state.pause();
         self.play_state.forget_plans();
@@ -61,7 +61,8 @@ impl ActiveRun {
         self.play_state.may_hold()
     }
 
-    /// Returns the run's tour, even if it is not [in control](crate::Player::tour).
+    /// Returns the run's tour (its automatic, caption-by-caption playback), even if the tour is not [in
+    /// control](crate::Player::tour), for example because the user has changed the run.
     pub fn tour(&self) -> Option<Tour> {
         self.play_state.tour()
     }
@@ -76,7 +77,8 @@ impl ActiveRun {
         self.play_state.is_dwelling()
     }
 
-    /// Returns where playback must pause next.
+    /// Returns where playback must pause next: at the stop that the user has requested or the one that the
+    /// extension has set, whichever is earlier.
     pub(crate) fn next_stop(&self) -> Option<Stop> {
         match (self.requested_stop(), self.constraints.stop) {
             (Some(requested), Some(stop)) => Some(Stop {
@@ -128,7 +130,8 @@ impl ActiveRun {
         self.play_state.pace_mut().dwell(run, duration_ms);
     }
 
-    /// Plays up to `time` as fast as possible, or until the deadline.
+    /// Advances the run to the simulated `time` as fast as possible, but stops early at the real-time
+    /// `deadline`.
     pub(crate) fn advance_until(&mut self, time: Micros, deadline: Deadline) {
         self.simulation.run_mut().advance_until(time, deadline);
     }

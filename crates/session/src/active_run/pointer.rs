@@ -1,4 +1,4 @@
-//! What the pointer does.
+//! What a click on the stage does: select an object, pick nodes or apply a tool.
 
 use crate::{PendingTool, RequestDraft};
 

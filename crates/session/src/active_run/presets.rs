@@ -25,7 +25,8 @@ pub struct Preset {
     pub description: LocalizedString,
     /// Whether the scenario demonstrates a known failure.
     pub is_known_failure: bool,
-    /// The time at which the scenario's captions end, or `None` if the scenario has no assertions.
+    /// The time up to which the scenario is played and narrated, which is the time of its assertions. `None`
+    /// if it has no assertions.
     pub narration_end: Option<Micros>,
     pub scenario: Rc<Scenario>,
     pub layout: Option<LayoutName>,
@@ -159,7 +160,7 @@ impl Presets {
         })
     }
 
-    /// Returns the presets that only give an initial state.
+    /// Returns the presets that have an initial state, such as prepared logs, and nothing scheduled.
     pub fn given_states(&self) -> impl Iterator<Item = &Preset> {
         let presets = self.groups.iter().rev().flat_map(|group| &group.scenarios);
         presets.filter(|preset| sandbox::is_given_state(&preset.scenario))

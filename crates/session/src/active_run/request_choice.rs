@@ -1,4 +1,4 @@
-//! Shows the request that the user clicks in the row of requests, and returns from it.
+//! Shows a request that the user clicks in the list of recent requests, and returns to where they were.
 //!
 //! All views show the same instant, so showing a request that has already ended rewinds the whole
 //! run to its outcome. The position before that click is the *present*, to which the user can
@@ -32,8 +32,8 @@ struct ReturnPoint {
 }
 
 impl ActiveRun {
-    /// Puts a request in the spotlight on its side of the network. If its outcome is settled, also
-    /// pauses and rewinds to that outcome.
+    /// Puts a request in the spotlight on its side of the network. If it has already taken effect or ended,
+    /// also pauses and rewinds to that moment.
     pub(crate) fn show_request(&mut self, id: RequestId) -> Result<(), LocalizedMsg> {
         let request = self
             .run()
@@ -82,7 +82,7 @@ impl ActiveRun {
         self.transient.request_choice.take()?.return_point
     }
 
-    /// Forgets the chosen request and the way back from it.
+    /// Forgets the request that the user has clicked, and the position from which that click rewound the run.
     pub fn clear_request_choice(&mut self) {
         self.transient.request_choice = None;
     }
@@ -99,9 +99,9 @@ impl ActiveRun {
         });
     }
 
-    /// Returns the chosen request, unless the run has moved on. A settled request stays chosen
-    /// until the cursor moves to another event, and an unsettled one until the cursor passes an
-    /// action.
+    /// Returns the request that the user has clicked, while it is still to be shown. One that has taken
+    /// effect or ended is shown until the cursor moves to another event, and any other until the cursor
+    /// passes an action.
     pub fn chosen_request(&self) -> Option<RequestId> {
         let choice = self.transient.request_choice.as_ref()?;
         let run = self.run();

@@ -116,7 +116,8 @@ pub fn is_idle(scenario: &Scenario) -> bool {
     scenario.schedule.is_empty() && scenario.clients.request_interval.is_none()
 }
 
-/// Returns `true` for the default sandbox, with any seed and at any size that allows a minority.
+/// Returns `true` if `candidate` is the default sandbox. Its seed may differ, and so may its number of nodes
+/// if that is at least three.
 pub(crate) fn is_default(candidate: &Scenario) -> bool {
     let mut default = Scenario {
         seed: candidate.seed,
@@ -141,7 +142,8 @@ pub(crate) fn remembered_layout(storage: &dyn Storage) -> LayoutName {
     chosen.unwrap_or(DEFAULT_LAYOUT)
 }
 
-/// Remembers the user's choice for the next visit. The default sandbox has no logs to show.
+/// Saves the layout for the user's next visit. The logs layout is not saved, because the default sandbox has
+/// no logs to show.
 pub(crate) fn remember_layout(layout: LayoutName, storage: &dyn Storage) {
     if layout != LayoutName::Logs {
         storage.set(storage::LAYOUT_KEY, layout.name());

@@ -69,8 +69,8 @@ impl ActiveRun {
         }
     }
 
-    /// Returns the rules of the step that handles the selected message, of the selected node's
-    /// latest step, or else of the latest step of any node.
+    /// Returns the rules that a node checked in one step. That is the step that handles the selected message,
+    /// the selected node's latest step, or else the latest step of any node.
     pub fn step_rules(&self) -> Option<Rc<StepRules>> {
         self.focused().step_rules(self.selection())
     }
@@ -153,7 +153,7 @@ impl ActiveRun {
         self.transient.has_used_tool = true;
     }
 
-    /// Returns `true` while the user picks nodes, or has armed a tool and not used it yet.
+    /// Returns `true` while the user picks nodes, or has activated a tool such as Kill and not used it yet.
     pub(crate) fn is_waiting_for_click(&self) -> bool {
         match self.pointer() {
             PointerMode::Select => false,
@@ -168,7 +168,7 @@ impl ActiveRun {
         }
     }
 
-    /// Deactivates the kill or cut tool, stops picking nodes, and forgets the recipient of the next request.
+    /// Deactivates any tool, stops picking nodes, and forgets the recipient of the next request.
     pub fn cancel_tool(&mut self) {
         self.choose_recipient(None);
         if self.pointer().picks_nodes() {
@@ -177,8 +177,8 @@ impl ActiveRun {
         self.disarm();
     }
 
-    /// Enters a mode that picks nodes, or leaves it. Nodes that are already selected stay selected
-    /// on entering.
+    /// Enters `mode`, in which clicks pick a set of nodes, or leaves it and clears the selection with `None`.
+    /// On entering, a set that was already picked is kept, and any other selection is cleared.
     pub(crate) fn pick_nodes_for(&mut self, mode: Option<PointerMode>) {
         if let Some(mode) = mode {
             self.transient.pointer = mode;

@@ -275,7 +275,8 @@ impl SetupChange {
         }
     }
 
-    /// Explains why `protocol` cannot have this change.
+    /// Turns the `error` that this change has caused into the reason for rejecting it. If another parameter
+    /// of `protocol` is at fault, the reason names it.
     fn reject(&self, mut error: ParamError, protocol: &ProtocolInfo) -> SetupError {
         let changed = match self {
             SetupChange::Param(id, _) => Some(*id),
@@ -327,7 +328,7 @@ fn played_scenario(document: &Document, branch: BranchId, pane: Pane) -> Scenari
     }
 }
 
-/// Checks that the requests of a scenario can have their chosen replicas.
+/// Checks that `protocol` accepts the replicas that were chosen for each of the scenario's requests.
 fn check_chosen_replicas(scenario: &Scenario, protocol: &DynProtocol) -> Result<(), LocalizedMsg> {
     for entry in &scenario.schedule {
         let result = entry.action.validate_replicas(protocol);
@@ -345,7 +346,8 @@ fn count_actions_without_target(scenario: &Scenario, nodes: u8) -> usize {
     scenario.schedule.iter().filter(lacks_target).count()
 }
 
-/// Removes invalid parameters for as long as `may_remove` allows it, and returns them.
+/// Removes invalid parameters, so that they take their defaults, and returns them. Stops at the first one
+/// whose id `may_remove` rejects.
 pub(super) fn remove_conflicts(
     scenario: &mut Scenario,
     may_remove: impl Fn(&str) -> bool,

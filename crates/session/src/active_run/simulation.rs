@@ -18,7 +18,8 @@ use crate::playback::narration::CaptionCache;
 use crate::playback::probe_driver::ProbeDriver;
 use crate::{Clock, Hidden, Selection};
 
-/// The sole owner of a [`Run`]. A comparison shows two of these.
+/// A [`Run`] together with the data that is cached about it, such as the panel data. A comparison shows two
+/// of these.
 ///
 /// The run is held by value, so mutating it takes `&mut self` and the borrow checker rejects any
 /// overlapping read. Do not put it behind a `RefCell`: UI code that outlives a render, such as Yew

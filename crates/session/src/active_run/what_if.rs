@@ -1,7 +1,8 @@
-//! What becomes of a prepared run's script when the presenter acts on it, and where the what-if ends.
+//! Decides which of a prepared run's scheduled actions (its *script*) a what-if keeps, and where it ends.
 //!
-//! The what-if goes on from the moment on screen, and without the presenter's help. It keeps the scripted actions that
-//! the audience has been asked about, except those that would undo the presenter's change.
+//! A what-if continues from the moment on screen, and normally leaves manual mode so that it plays by itself.
+//! It keeps the scripted actions up to the time at which the audience's question is answered, if there is
+//! one, except those that would undo the presenter's change.
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
@@ -13,7 +14,8 @@ use quorate_view::{Ending, find_ending};
 use super::ActiveRun;
 use crate::memo::Memo;
 
-/// The ending of a what-if, by its schedule, the time of its first action and the end of its script.
+/// Caches where a what-if ends. The key is its schedule, the time of its first action and the end of its
+/// script.
 pub(super) type EndingCache = Memo<(Vec<TimedAction>, Micros, Micros), Option<Ending>>;
 
 impl ActiveRun {
@@ -47,7 +49,8 @@ impl ActiveRun {
         Some(first.timed_action)
     }
 
-    /// Returns the time from which only the outcome is left to wait for.
+    /// Returns the time of the last scheduled action, or the time at which the audience's question is
+    /// answered if that is later.
     fn script_end(&self) -> Micros {
         let last_action = self.run().schedule().last().map(|last| last.at);
         last_action
@@ -64,7 +67,8 @@ impl ActiveRun {
             .get_or_insert_with(&key, || find_ending(&run.scenario(), changed_at, start))
     }
 
-    /// Returns the ending if the cursor has reached it. Finding it is slow, and so is put off until then.
+    /// Returns where the what-if ends, if the cursor has reached that time. Finding the ending is slow, so it
+    /// is not looked for until the cursor is past the end of the script.
     pub(super) fn reached_ending(&self) -> Option<Ending> {
         let ending = (self.now() > self.script_end()).then(|| self.what_if_ending())??;
         (self.now() >= ending.at).then_some(ending)

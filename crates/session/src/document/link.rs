@@ -76,7 +76,8 @@ impl RestorePoint {
         }
     }
 
-    /// Reads the run, the narration and the position of a link.
+    /// Builds a restore point from a link's run, position and *narration*, the title and captions that it
+    /// carries.
     pub(crate) fn from_fragment(
         fragment: &UrlFragment,
         presets: &Presets,

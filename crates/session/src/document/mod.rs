@@ -74,7 +74,8 @@ pub enum Origin {
     File(Rc<OpenedScenario>),
 }
 
-/// Identifies a run. Documents with the same id have the same scenario, so one run can serve them all.
+/// Identifies a run. Documents with the same id have the same scenario and may differ in their branches, so
+/// one `Run` can show any of them.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(from = "u64")]
 pub struct RunId(u64);
@@ -139,8 +140,8 @@ impl Document {
         }
     }
 
-    /// Makes a new run replay `actions`, the schedule of a branch of a run of `protocol`. Overrides of
-    /// another protocol's rules are left out.
+    /// Returns this document with a single branch whose schedule is `actions`. They come from a run of
+    /// `protocol`. If that is not this document's protocol, actions that override a rule are left out.
     pub fn with_actions(self, actions: &[BranchAction], protocol: &str) -> Document {
         let mut trunk = self.branches[0].clone();
         trunk.schedule = actions.to_vec();

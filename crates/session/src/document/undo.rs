@@ -1,4 +1,4 @@
-//! The undo stack, and the bookmarks with which the browser's history and a reload return to a place.
+//! The undo stack, and *bookmarks*: the saved states that the browser's Back button and a reload restore.
 
 use std::iter;
 use std::rc::Rc;
@@ -22,8 +22,8 @@ pub(crate) struct UndoStack {
 #[derive(Clone)]
 pub(crate) struct UndoStep {
     pub point: Rc<RestorePoint>,
-    /// The user's own sandbox before the edit, unless it was the run on screen. An edit can make
-    /// another run the user's sandbox, and undo must reverse that too.
+    /// The user's *own sandbox* (the run that they last explored freely) before the edit, unless it was on
+    /// screen. An edit can make another run their own sandbox, and undo must reverse that too.
     pub own_sandbox: Option<Rc<Bookmark>>,
 }
 

@@ -49,7 +49,7 @@ pub(crate) struct Viewpoint {
 }
 
 impl RestorePoint {
-    /// Returns the tree of a run that shows this restore point.
+    /// Returns the scenario and all its branches, with this restore point's branch as the current one.
     pub(crate) fn tree(&self) -> BranchTree {
         self.document.tree(self.moment.branch)
     }

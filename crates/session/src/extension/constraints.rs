@@ -19,15 +19,16 @@ pub struct Constraints {
     pub stop: Option<Stop>,
     pub hidden: Hidden,
     pub hidden_layers: Layers,
-    /// Whether `hidden_layers` alone decides about the chain of phases. Otherwise it is hidden until the user
-    /// turns it on.
+    /// Whether `hidden_layers` alone decides if the phases beside a flowchart are shown. Otherwise they are
+    /// also hidden until the user turns them on.
     pub decides_phases: bool,
     /// The sequence diagram leaves out what happened before this time.
     pub sequence_start: Micros,
     pub scenario: ScenarioKind,
     /// Whether a presenter's actions change the run directly instead of starting a what-if.
     pub acts_in_place: bool,
-    /// The time by which the run has answered what the audience was asked. A what-if drops later scripted actions.
+    /// The simulated time by which the run has shown the answer to the audience's question. A what-if drops
+    /// the scheduled actions after that time.
     pub question_end: Option<Micros>,
     /// Whether the run belongs to the extension, as the run of a lesson does. Such a run does not become the
     /// user's [own sandbox](crate::Player::return_to_own_sandbox).
@@ -38,9 +39,9 @@ pub struct Constraints {
     pub captions: Option<Rc<[Caption]>>,
     /// Overrides [`Player::is_live_demo`](crate::Player::is_live_demo).
     pub is_live_demo: Option<bool>,
-    /// Whether the extension has a stop for the clicker after the cursor, besides the captions.
+    /// Whether the extension gives the clicker's forward button somewhere to go, besides the captions.
     pub has_stop_ahead: bool,
-    /// Whether the extension has a stop for the clicker before the cursor, besides the captions.
+    /// Whether the extension gives the clicker's back button somewhere to go, besides the captions.
     pub has_stop_behind: bool,
     /// Whether the extension needs another frame even without input.
     pub is_busy: bool,
@@ -55,7 +56,8 @@ impl Constraints {
     }
 }
 
-/// How far the player may treat a run as a sandbox.
+/// Whether the extension has prepared the scenario, which limits how the player may adapt the user's actions
+/// and playback.
 #[derive(Clone, Copy, PartialEq, Eq, Default)]
 pub enum ScenarioKind {
     #[default]
@@ -67,7 +69,7 @@ pub enum ScenarioKind {
     Fixed,
 }
 
-/// Changes to the controls and marks around the run.
+/// An extension's changes to the user interface around the run, such as hiding buttons or pinning a panel.
 #[derive(Clone, Copy, Default)]
 pub struct Chrome {
     pub panel: PanelDefault,
@@ -87,7 +89,7 @@ pub struct Chrome {
     pub named_controls: NamedControls,
     /// Whether the audience is choosing among answers.
     pub offers_choices: bool,
-    /// The node that is marked as the user.
+    /// The node whose part the user plays, which is marked as theirs.
     pub played_node: Option<NodeId>,
     /// If set, the only message that is drawn.
     pub incoming_message: Option<MessageId>,

@@ -31,7 +31,7 @@ impl Hidden {
         )
     }
 
-    /// Returns `true` if the status has no advice.
+    /// Returns `true` if the status's advice is hidden.
     pub fn includes_advice(self) -> bool {
         self != Hidden::Nothing
     }

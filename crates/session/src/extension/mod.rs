@@ -32,7 +32,8 @@ pub trait Extension: Any {
     /// Returns the intent for a lower-case key, if the extension binds that key at the moment.
     fn key(&self, player: &Player, key: &str, shift: bool) -> Option<Intent>;
 
-    /// Handles, replaces or refuses an intent. Returns the intent that the player should apply.
+    /// Sees an intent before the player does. Returns the intent that the player should apply, `None` if the
+    /// extension has handled it, or an error to refuse it.
     fn intercept(
         &mut self,
         player: &mut Player,
@@ -47,7 +48,8 @@ pub trait Extension: Any {
     /// of that run. Returns `true` if the page must be rendered again.
     fn sync(&mut self, player: &mut Player, event: Event<'_>) -> bool;
 
-    /// Returns where the user is, for the URL and the browser's history.
+    /// Returns which of the extension's content is open, such as a lesson and its step, for the URL and the
+    /// browser's history.
     fn locate(&self, player: &Player) -> ExtensionLocation;
 
     /// Returns what a link must contain besides the run.
@@ -138,7 +140,8 @@ pub struct ExtensionLocation {
 /// Something that covers the stage and that the Back button closes, like a dialog.
 pub struct Overlay {
     pub name: &'static str,
-    /// The query parameters that open the overlay again, in addition to those of the place below it.
+    /// The query parameters that open the overlay again. They are added to those of the content that it
+    /// covers.
     pub query: Option<String>,
 }
 
@@ -159,7 +162,7 @@ pub struct LinkParts {
     pub substitute: Option<Scenario>,
     /// The extension's own parameters in the URL fragment, as names and values.
     pub extras: Vec<(String, String)>,
-    /// The encoded narration, for a run that has none from a file.
+    /// The encoded title, captions and question. They are used only if the run has none from a scenario file.
     pub narration: Option<String>,
     /// The query of the page that the link points to.
     pub query: Option<String>,

@@ -1,9 +1,10 @@
-//! The controls of the bar that an instruction names. They stay in the bar, however short it is.
+//! The toolbar's controls that an instruction on screen mentions. They stay visible even in a narrow toolbar,
+//! instead of moving into its menu.
 
 use quorate_core::i18n::{Lang, TextKey, t};
 use quorate_core::key;
 
-/// The labels of the controls that may otherwise move into the bar's menu.
+/// The labels of the controls that may move into the toolbar's menu when space is short.
 const LABELS: [TextKey; 10] = [
     key!("stage.kill"),
     key!("tools.vote_no"),
@@ -17,7 +18,7 @@ const LABELS: [TextKey; 10] = [
     key!("panel.details"),
 ];
 
-/// A set of the bar's controls.
+/// The set of toolbar controls that an instruction mentions, as in "Press **Kill**".
 #[derive(Clone, Copy, Default)]
 pub struct NamedControls([bool; LABELS.len()]);
 

@@ -10,7 +10,8 @@ use serde::{Deserialize, Serialize};
 pub trait ExtensionIntent: Any + Debug {
     fn equals(&self, other: &dyn Any) -> bool;
 
-    /// Returns `false` if a replay that is under way should go on.
+    /// Returns whether this command stops a *replay*, the simulation towards a distant position over several
+    /// frames.
     fn interrupts_replay(&self) -> bool {
         true
     }

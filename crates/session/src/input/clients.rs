@@ -108,7 +108,7 @@ pub(crate) fn place_clients(cluster: &ClusterView, actions: &[Action]) -> Vec<Ac
     placements.collect()
 }
 
-/// Returns the sides that `actions` leave, if there is a partition among them.
+/// Returns the sides of the network after `actions`, or `None` if no action partitions it or isolates a node.
 fn sides_after(cluster: &ClusterView, actions: &[Action]) -> Option<Vec<NodeSet>> {
     let mut sides = cluster.components.clone();
     let mut has_partition = false;

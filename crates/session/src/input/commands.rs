@@ -152,7 +152,8 @@ fn faults_to_keep(cluster: &ClusterView, group: NodeSet) -> Vec<Action> {
     actions
 }
 
-/// Returns the actions that bring all nodes and links back up, and end all refusals.
+/// Returns the actions that bring all nodes and links back up, and make all nodes that vote no vote yes
+/// again.
 pub fn heal_all(cluster: &ClusterView) -> Vec<Action> {
     let nodes = cluster.nodes.iter().filter_map(|node| match node.status {
         NodeStatus::Up => None,

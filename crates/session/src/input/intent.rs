@@ -116,10 +116,11 @@ impl Theme {
     }
 }
 
-/// The top-level views of the app.
+/// The top-level screens of the app. They are unrelated to the stage's layouts and to the `view` crate.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub enum View {
-    /// The cluster without tools, beside an extension's card. URLs call it "learn".
+    /// The cluster without tools, beside the extension's text, such as a step of a lesson. URLs call it
+    /// "learn".
     #[default]
     Guided,
     /// Free experimentation, with all tools and panels.
@@ -131,7 +132,7 @@ pub enum View {
 impl View {
     pub const ALL: [View; 3] = [View::Guided, View::Explore, View::Present];
 
-    /// Returns the view that the `view` parameter names.
+    /// Returns the top-level view that a URL names with `?view=learn`, `?view=explore` or `?view=present`.
     pub fn from_query(query: &Query) -> Option<View> {
         let name = query.get("view")?;
         View::ALL.into_iter().find(|view| view.id() == name)
@@ -217,7 +218,7 @@ pub enum Intent {
     Select(Selection),
     /// Selects a node and opens its menu. An active tool or manual mode gives the click another meaning.
     ClickNode(NodeId),
-    /// Shows the selection in the side panel, for as long as it lasts.
+    /// Shows the selected object in the side panel's Inspect tab, for as long as it stays selected.
     InspectSelection,
     /// Chooses the node to which the next request is sent, or leaves that to its client again with `None`.
     ChooseRecipient(Option<NodeId>),
@@ -249,7 +250,7 @@ pub enum Intent {
     Undo,
     Redo,
     Layout(LayoutName),
-    /// Shows a request. If it has settled, this rewinds the run to its outcome.
+    /// Puts a request in the spotlight. If it has taken effect or ended, this rewinds the run to that moment.
     ShowRequest(RequestId),
     /// Restores playback as it was before the first [`Intent::ShowRequest`].
     ReturnToPresent,
@@ -289,7 +290,7 @@ pub enum Intent {
     Theme(Theme),
     /// Sets whether keys that type a character are shortcuts.
     CharacterShortcuts(bool),
-    /// Sets whether a flowchart has the chain of phases, where the extension leaves that to the user.
+    /// Sets whether a request's phases are listed beside a flowchart, unless the extension decides that.
     ShowPhases(bool),
     View(View),
     /// Opens the side panel on the given tab, or closes the panel with `None`.
@@ -309,7 +310,7 @@ pub enum Intent {
     OpenPreset(&'static str),
     /// Plays the [tour](crate::playback::tour) of a prepared run again.
     ReplayTour,
-    /// Lets a prepared run continue without its tour.
+    /// Ends the automatic, caption-by-caption playback of a prepared run, and lets the user take over.
     LeaveTour,
     /// Switches to the protocol with this id. This intent and the next six are the
     /// [changes of the setup](crate::active_run::setup).
@@ -342,7 +343,7 @@ pub enum Intent {
     ShowError(LocalizedMsg),
     Present(PresentIntent),
     Search(SearchIntent),
-    /// Opens the screen of a first visit.
+    /// Opens the home screen: the default sandbox with an introductory write, as on a first visit.
     GoHome,
     /// A command for the extension.
     Extension(Rc<dyn ExtensionIntent>),
@@ -381,7 +382,7 @@ pub enum PresentIntent {
     Forward,
     /// The clicker's back button.
     Back,
-    /// Discards the user's changes and returns to the prepared run.
+    /// Discards a what-if and returns to the prepared run. Without a what-if, goes to the start of the run.
     DiscardChanges,
     /// Handles Escape in a presentation by explaining how to end it.
     ShowExitHint,

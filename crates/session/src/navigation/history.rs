@@ -139,7 +139,8 @@ impl History {
         }
     }
 
-    /// Records what is open at `location`, unless the current visit is to another place.
+    /// Stores `bookmark` in the current visit, unless that visit and `location` need separate history
+    /// entries.
     pub(crate) fn update_bookmark(&mut self, location: &Location, bookmark: Bookmark) {
         if let Some(Entry::Visit(visit)) = self.entries.get_mut(&self.visit_index())
             && visit.location.shares_entry_with(location)

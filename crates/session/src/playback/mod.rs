@@ -105,7 +105,8 @@ impl Playback {
         !skips_idle_time || has_more_to_play(active)
     }
 
-    /// Returns `true` if time cannot move, and the panels have caught up.
+    /// Returns `true` if playback has nothing left to do: time cannot move, the panels are up to date, and no
+    /// hold can follow.
     pub(crate) fn is_at_rest(&self, active: &ActiveRun) -> bool {
         let is_shown = active.panels().revision == active.run().revision()
             && active.inspector_time() == active.now();
@@ -125,7 +126,7 @@ impl Playback {
         self.refreshed_at_ms = now_ms;
     }
 
-    /// Advances the inspector's clock if that is due. Returns `true` if it moved.
+    /// Updates the time that the inspector shows, if an update is due. Returns `true` if it has changed.
     pub(crate) fn tick_inspector_clock(&mut self, active: &mut ActiveRun, now_ms: f64) -> bool {
         let is_due = active.now() > active.inspector_time()
             && now_ms - self.refreshed_at_ms > INSPECTOR_INTERVAL_MS;

@@ -1,6 +1,6 @@
 //! Distinguishes a run that the user drives from one that an author has prepared.
 //!
-//! The mode depends only on the run. The view and an extension's constraints can turn off some of
+//! The mode depends only on the run. The top-level view and an extension's constraints can turn off some of
 //! its behavior, such as holds, but never add any.
 
 use quorate_core::i18n::TextKey;
@@ -54,7 +54,8 @@ impl WhatIf {
         }
     }
 
-    /// Returns what can go wrong without the rule, which this particular run may not show.
+    /// If the what-if has disabled a rule, returns the text that says what can go wrong without it. This
+    /// particular run may not show that failure.
     pub fn warning(self) -> Option<TextKey> {
         match self {
             WhatIf::Rule { hint, disabled, .. } => disabled.then_some(hint),

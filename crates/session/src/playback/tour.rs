@@ -58,7 +58,8 @@ impl Player {
         self.view == View::Explore && self.tour().is_none()
     }
 
-    /// Returns the tour, while it is in control of playback.
+    /// Returns the run's tour while it controls playback. That requires the Explore view, and a run that the
+    /// user has neither changed nor taken over.
     pub fn tour(&self) -> Option<Tour> {
         let active = &self.active_run;
         active.tour().filter(|tour| {
@@ -109,7 +110,7 @@ impl Player {
         self.active_run.play();
     }
 
-    /// Returns the conclusion, which playback must not pass.
+    /// Returns a stop at the tour's end time, while a tour controls playback.
     pub(crate) fn tour_stop(&self) -> Option<Stop> {
         Some(Stop::at(self.tour()?.end))
     }

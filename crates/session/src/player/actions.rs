@@ -59,8 +59,8 @@ impl Player {
             .push(BrowserEffect::Announce(Announcement::Selection));
     }
 
-    /// Shows the selection in the side panel, unless it has another purpose: a tool acts on it, or manual mode
-    /// shows the waiting messages of the selected node.
+    /// Shows the selected object in the side panel. Does not show it while a tool is active or nodes are
+    /// being picked, or if it is a node whose waiting messages the stage shows in manual mode.
     pub(crate) fn inspect_selection(&mut self) {
         let active = &self.active_run;
         let is_played = active.offers_deliveries() && active.selected_node().is_some();
@@ -72,7 +72,8 @@ impl Player {
         });
     }
 
-    /// Returns `true` if the page has the toolbar, which shows the pointer's mode and ends it.
+    /// Returns `true` if the page has the toolbar, which shows the active tool and lets the user deactivate
+    /// it.
     pub(super) fn has_toolbar(&self) -> bool {
         self.view != View::Guided && self.embedded().is_none()
     }
@@ -90,7 +91,8 @@ impl Player {
         self.enter_mode(PointerMode::Armed(tool))
     }
 
-    /// Changes what a click on the stage does. Without a toolbar, the error says what to do instead.
+    /// Changes what a click on the stage does. Fails if the page has no toolbar, with a message that tells
+    /// the user what to do instead.
     pub(crate) fn enter_mode(&mut self, mode: PointerMode) -> Result<(), LocalizedMsg> {
         if !self.has_toolbar() {
             return Err(match mode {
@@ -239,9 +241,9 @@ impl Player {
             .collect()
     }
 
-    /// Starts playback towards the result of `actions`. In a run other than a sandbox (an initially
-    /// idle cluster), only a client request resumes playback, so that the user can inject faults
-    /// while stepping.
+    /// Starts playback, so that the user sees the result of `actions`. A client request always does that,
+    /// unless the run waits at a question. Faults and repairs do so only in a sandbox, so that the user can
+    /// inject them while stepping through other runs.
     fn play_to_result(&mut self, actions: &[Action]) {
         let is_request = |action: &Action| action.as_request().is_some();
         let is_on_cluster = |action: &Action| {
@@ -266,7 +268,8 @@ impl Player {
         }
     }
 
-    /// Returns `true` while a prepared run is presented, and has no what-if yet.
+    /// Returns `true` if the next action would start a what-if, because a prepared run is being presented and
+    /// has none yet.
     pub(super) fn would_start_what_if(&self) -> bool {
         let active = &self.active_run;
         self.view == View::Present

@@ -9,7 +9,7 @@ use super::Player;
 use crate::document::RestorePoint;
 use crate::{ActiveRun, BrowserEffect, Document, Edit, Modal};
 
-/// The number of runs that are kept besides the one on screen. Each limits its own size.
+/// The number of earlier runs that stay in memory besides the one on screen. Each run limits its own size.
 const MAX_RECENT_RUNS: usize = 12;
 
 impl Player {
@@ -52,7 +52,8 @@ impl Player {
         Ok(edited.notice)
     }
 
-    /// Makes `document` the open one. If it has another run, that replaces the run on screen.
+    /// Makes `document` the open one. If its run id differs, the run on screen is replaced by a cached or a
+    /// new one.
     pub(super) fn show(&mut self, document: Document) -> Result<(), LocalizedMsg> {
         if document.run == self.active_run.id() {
             self.active_run.set_document(document, &self.presets);

@@ -94,8 +94,7 @@ impl Player {
             && (self.tour().is_some() || !self.playback.is_at_rest(active))
     }
 
-    /// Returns `true` while a node's menu lies on the stage. Time stands still, so that nothing happens
-    /// beneath it.
+    /// Returns `true` while a node's menu is open. Playback waits then, so that the menu hides no event.
     fn is_stage_covered(&self) -> bool {
         self.open_menu == Some(MenuId::Node) && self.active_run.selected_node().is_some()
     }

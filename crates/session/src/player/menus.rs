@@ -1,4 +1,4 @@
-//! Opens and closes the menus, and lists the commands in that of a node.
+//! Opens and closes the menus, and lists the commands in a node's menu.
 
 use quorate_core::ids::NodeId;
 use quorate_protocol_api::host::NodeStatus;
@@ -79,8 +79,8 @@ impl Player {
 
     /// Closes the open menu before `intent` is applied, unless the user is still using the menu.
     ///
-    /// Returns `true` if the node that was selected only for its menu is no longer needed afterward. If it stayed
-    /// selected, the tools and keys would silently go on acting on it.
+    /// Returns `true` if the caller must clear the selection after applying `intent`, because the node was
+    /// selected only to open its menu. Otherwise the tools and keys would go on acting on that node.
     pub(crate) fn close_menu_for(&mut self, intent: &Intent) -> bool {
         // A phone has the buttons for single steps in this menu.
         let is_stepping = self.open_menu == Some(MenuId::Toolbar)

@@ -59,7 +59,8 @@ pub struct Player {
     undo_stack: UndoStack,
     /// The runs that were on screen last, oldest first, so that undo and Back need not simulate them.
     recent_runs: Vec<(RunId, Run)>,
-    /// The run that the user last explored freely, as they left it.
+    /// The user's *own sandbox*: the run that they last explored freely, as they left it. They can return to
+    /// it after a lesson or an example.
     pub(crate) own_sandbox: Option<Rc<Bookmark>>,
     /// Whether the user has applied actions to the cluster, and the extension has not been told yet.
     pub(crate) has_acted: bool,
@@ -128,7 +129,7 @@ impl Player {
         Narrator::new(&self.active_run, &self.presets)
     }
 
-    /// Returns the narrator of the run that files and slides are made from.
+    /// Returns the narrator of the run in the selected pane, from which files and slides are made.
     pub fn focused_narrator(&self) -> Narrator<'_> {
         Narrator::of_focused(&self.active_run, &self.presets)
     }
@@ -258,7 +259,8 @@ impl Player {
         self.preferences.has_character_shortcuts
     }
 
-    /// Returns the position of the switch for the chain of phases, or `None` if the extension decides about it.
+    /// Returns whether the user has turned on the list of phases beside a flowchart, or `None` if the
+    /// extension decides that, so that no switch is offered.
     pub fn phases_switch(&self) -> Option<bool> {
         let is_offered = !self.active_run.constraints().decides_phases;
         is_offered.then_some(self.preferences.shows_phases)

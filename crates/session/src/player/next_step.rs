@@ -1,4 +1,5 @@
-//! The next step beside the sentence, which is a suggestion or a tool's prompt, and the button that it names.
+//! Chooses the hint beside the status sentence, and the button to highlight. The hint is either a suggestion
+//! of what to try next or the prompt of an active tool.
 
 use super::Player;
 use crate::View;
@@ -18,7 +19,7 @@ impl Player {
         self.upcoming_suggestion().filter(is_due)
     }
 
-    /// Returns the suggestion, unless a prompt or a toast has its place.
+    /// Returns the suggestion, unless a tool's prompt or a toast is shown in its place.
     pub fn shown_suggestion(&self) -> Option<Suggestion> {
         let active = &self.active_run;
         let has_prompt = active.is_waiting_for_click() || active.recipient().is_some();

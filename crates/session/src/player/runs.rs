@@ -159,8 +159,8 @@ impl Player {
         self.leave_guided_view();
     }
 
-    /// Shows the run's description in the side panel, unless captions, a program's source or a given
-    /// state are the better introduction to the run.
+    /// Shows the run's description in the side panel, unless the run is better introduced by its captions
+    /// (`prefers_captions`), its program's source or its initial state.
     fn show_description(&mut self, prefers_captions: bool) {
         let active = &self.active_run;
         if prefers_captions
@@ -191,7 +191,8 @@ impl Player {
             .expect("the run stays the same");
     }
 
-    /// Applies the layout of the file that was just opened, and shows its warnings and the way back.
+    /// Applies the layout of the file that was just opened, shows its warnings, and offers to undo opening
+    /// it.
     pub fn announce_file(&mut self) {
         let active = &mut self.active_run;
         if let Some(layout) = active.file().and_then(|file| file.layout) {
@@ -222,7 +223,8 @@ impl Player {
         Ok(())
     }
 
-    /// Compares the current branch with another. Returns `false` if there is no such branch.
+    /// Compares the current branch with `branch`. Returns `false` if that does not exist or is the current
+    /// one.
     pub(crate) fn compare_with_branch(&mut self, branch: BranchId) -> Result<bool, LocalizedMsg> {
         let run = self.active_run.run();
         let document = self.active_run.document();

@@ -86,13 +86,13 @@ impl Player {
         self.active_run.set_playing(!self.reduced_motion());
     }
 
-    /// Returns `true` if the run on screen is the user's own, and not the extension's or an example that
-    /// they only watch.
+    /// Returns `true` if the run on screen counts as the user's own sandbox. It does unless it belongs to the
+    /// extension or is an example that the user only watches.
     pub(crate) fn shows_own_sandbox(&self) -> bool {
         !self.active_run.constraints().is_borrowed && !self.is_watching_example()
     }
 
-    /// Returns the user's own sandbox, unless that is on screen.
+    /// Returns the bookmark of the run that the user last explored freely, unless that run is on screen.
     pub(crate) fn own_sandbox_elsewhere(&self) -> Option<Rc<Bookmark>> {
         self.own_sandbox
             .clone()

@@ -81,8 +81,8 @@ impl Player {
         })
     }
 
-    /// Returns the sentences of the status for screen readers, followed by the next step. There are none while
-    /// something else is the narrator, such as the card of a lesson.
+    /// Returns the status as sentences for screen readers, followed by any suggestion. Returns none while
+    /// other text describes the run, such as a step of a lesson, or while the stage is covered.
     pub fn spoken_status(&self) -> Vec<String> {
         let (active, lang) = (&self.active_run, self.lang());
         let chrome = active.constraints().chrome;
@@ -118,8 +118,8 @@ impl Player {
             .collect()
     }
 
-    /// Returns `true` if the captions of an example have the sentence's row. An example without captions
-    /// is told by its sentence.
+    /// Returns `true` if captions are shown in place of the status sentence. That happens during the tour of
+    /// an example that has captions, unless it is compared with another run.
     pub fn is_narrated(&self) -> bool {
         let active = &self.active_run;
         self.tour().is_some() && !active.file_captions().is_empty() && active.second().is_none()

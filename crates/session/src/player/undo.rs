@@ -29,7 +29,7 @@ impl Player {
         self.step_to(&later, key!("playback.redo"))
     }
 
-    /// Returns the step that leads back to the present.
+    /// Returns an undo step that would restore the current state.
     pub(super) fn undo_step(&self) -> UndoStep {
         UndoStep {
             point: Rc::new(self.active_run.restore_point()),
@@ -57,8 +57,8 @@ impl Player {
         Ok(())
     }
 
-    /// Shows the document of a restore point at its moment. What has not been simulated yet is replayed in
-    /// time slices.
+    /// Shows the document of a restore point, at its branch and cursor position. What has not been simulated
+    /// yet is simulated over the following frames.
     pub(super) fn go_to(&mut self, point: &RestorePoint) -> Result<(), LocalizedMsg> {
         self.show(point.document.clone())?;
         self.active_run.go_to(point);

@@ -1,4 +1,4 @@
-//! Switches between the views.
+//! Switches between the top-level views: guided, Explore and presentation.
 
 use quorate_core::i18n::Lang;
 use quorate_core::{key, msg};

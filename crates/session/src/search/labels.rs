@@ -199,7 +199,8 @@ pub fn format_properties(protocol: &ProtocolInfo, ids: &[PropertyId], lang: Lang
     join_list(&items.collect::<Vec<_>>(), lang)
 }
 
-/// Returns the title of the scenario in which a search continues.
+/// Returns the title of the built-in scenario that `start` names as another starting point for a search, or
+/// its id if it has no title.
 pub fn library_title(start: &LibraryStart, lang: Lang) -> String {
     let entry = catalog::available().find(|entry| entry.id == start.id);
     let title = entry.and_then(|entry| entry.file().title);

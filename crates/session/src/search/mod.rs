@@ -1,6 +1,7 @@
 //! Counterexample search. The model checker runs as a resumable job; this module tracks its progress.
 //!
-//! A search ends with its run. It is limited by its *bounds*: a budget for each kind of fault, and limits on states and memory.
+//! A search ends when its run is replaced. It is limited by its *bounds*: a budget for each kind of fault,
+//! and limits on states and memory.
 
 pub mod labels;
 mod replay;

@@ -105,7 +105,8 @@ impl CounterexampleReplay {
         self.symptom.as_ref().filter(|symptom| symptom.at <= at)
     }
 
-    /// Returns the simulated time that playback takes for one hop, or `None` after the last step.
+    /// Returns the simulated time that playback treats as the travel time of one message, so that short steps
+    /// can be followed. Returns `None` once `at` has reached the last step.
     pub(crate) fn step_duration(&self, at: Micros) -> Option<Micros> {
         let (last, _) = self.captions.last()?;
         let duration = TARGET_STEP_DURATION.0 as f64 * self.speed_factor;

@@ -96,13 +96,14 @@ impl SearchTarget {
         })
     }
 
-    /// Returns whether the run has one client, and its plan adds no other.
+    /// Returns whether the scenario has exactly one client, counting those that its schedule adds.
     pub fn has_one_client(&self) -> bool {
         quorate_run::build_protocol(&self.scenario)
             .is_ok_and(|protocol| self.scenario.final_client_count(protocol.size()) == 1)
     }
 
-    /// Returns the target in whose scenario `counterexample` is played.
+    /// Returns a target with the scenario and the start time from which `counterexample` is replayed. They
+    /// may differ from this target's, for example if it was found in a built-in scenario.
     pub(crate) fn for_replay(
         &self,
         counterexample: &Counterexample,

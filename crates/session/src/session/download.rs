@@ -48,7 +48,8 @@ pub(super) enum EarlyLink {
     },
 }
 
-/// Returns a link to the start of the run, if `link` may have a question about it.
+/// If `link` may contain a question, returns a link to only the start of its run, which cannot reveal the
+/// answer.
 pub(super) fn before_question(link: &UrlFragment) -> Option<UrlFragment> {
     if !link.may_have_question() {
         return None;

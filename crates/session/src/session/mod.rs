@@ -147,7 +147,7 @@ impl Session {
         extension.is_some_and(|extension| extension.sync(&mut self.player, event))
     }
 
-    /// Lets the extension open `source`. Returns `false` if it is left to the player.
+    /// Lets the extension open `source`. Returns `false` if it has not, so that the player should.
     fn offer(&mut self, source: Source<'_>) -> Result<bool, LocalizedMsg> {
         match &mut self.extension {
             Some(extension) => extension.open(&mut self.player, source),

@@ -107,7 +107,7 @@ impl Session {
         };
     }
 
-    /// Opens everything that the first URL asks for.
+    /// Opens the view, run and file that the URL asks for when the page is loaded.
     fn open_start(&mut self, params: &StartupParams) {
         let opened = params.link.as_ref().map(|link| self.open_linked_run(link));
         let link = params.link.as_ref().filter(|_| opened == Some(Ok(())));

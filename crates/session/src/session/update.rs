@@ -93,7 +93,8 @@ impl Session {
         self.refresh();
     }
 
-    /// Lets the extension replace the intent, and routes what is left of it.
+    /// Lets the extension handle, replace or refuse the intent, and applies the intent that it returns, if
+    /// any.
     fn offer_and_route(&mut self, intent: Intent) -> Result<(), LocalizedMsg> {
         let intent = match &mut self.extension {
             Some(extension) => extension.intercept(&mut self.player, intent)?,

@@ -13,8 +13,8 @@ pub(crate) const MISPLACED_PARAMS: [&str; 3] = ["lang", "layout", "play"];
 
 /// The URLs at which this page can be reached.
 pub(crate) struct PageUrls {
-    /// The URL that the page was loaded from, without the parameters that select what is shown, and
-    /// without those that it has refused.
+    /// The URL that the page was loaded from, without the parameters that select what is shown, and without
+    /// misplaced ones such as `lang`, which belongs in the fragment.
     own: String,
     /// The *public URL*: an address of this page that the user has entered because other devices cannot reach
     /// `own`.
@@ -67,7 +67,8 @@ impl PageUrls {
         append_query(self.public(), parts.query.as_deref().unwrap_or_default())
     }
 
-    /// Returns the URL of the plain page with this name, unless the build has no such pages.
+    /// Returns the URL of the *plain page* (a static page that needs no script) with this name, unless the
+    /// build has no such pages.
     pub(crate) fn plain_page(&self, name: &str, lang: Lang) -> Option<String> {
         let path = self
             .own

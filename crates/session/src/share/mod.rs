@@ -50,7 +50,8 @@ pub struct ShareState {
     fragment: UrlFragment,
     /// The page URL to use in shared links.
     public_page: String,
-    /// The URL of the plain page that has the link's question, if there is one.
+    /// The URL of a static page with the question that the link opens, if there is one. A QR code can lead there
+    /// instead of to the app.
     plain_page: Option<String>,
     /// The URL the page was loaded from, which may be reachable only from this computer.
     pub own_page: String,
@@ -195,7 +196,8 @@ impl ShareState {
         }
     }
 
-    /// Returns the author's texts, unless they would describe actions that the link does not have.
+    /// Returns the encoded title, captions and question, unless they would describe actions that the link
+    /// omits.
     fn narration(&self) -> Option<&String> {
         let has_whole_plan = self.with_branches || !self.omits_planned_actions;
         self.fragment.narration.as_ref().filter(|_| has_whole_plan)

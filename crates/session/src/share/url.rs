@@ -35,7 +35,7 @@ pub struct UrlFragment {
     pub layout: Option<LayoutName>,
     /// Whether the run starts playing instead of opening paused.
     pub play: bool,
-    /// The parts that cannot be honored, each with the reason.
+    /// The parameters that are malformed or cannot apply, each with the reason.
     pub rejected: Vec<(String, TextKey)>,
 }
 

@@ -19,7 +19,8 @@ pub(super) struct PlayState {
     motion: Motion,
     pace: Pace,
     hold_plan: HoldPlan,
-    /// The tour of a prepared run whose author has set an end time, and otherwise `None`.
+    /// The state of the run's *tour*, which plays it caption by caption up to the end time that its author
+    /// has set. `None` if the run has no tour.
     tour: Option<Tour>,
 }
 
@@ -30,7 +31,8 @@ enum Motion {
     #[default]
     Paused,
     Playing,
-    /// Plays to where the user has asked to pause: the next caption, for example.
+    /// Plays up to the *requested stop*, the time at which the user has asked to pause, such as the next
+    /// caption.
     PlayingTo(Stop),
     /// Plays until nothing on the stage moves. Used after an action in manual mode, so that
     /// playback does not go on to perform the scenario's later actions.
@@ -125,8 +127,8 @@ impl PlayState {
         self.tour = tour;
     }
 
-    /// Discards the requested stop, the pace and the planned hold, without pausing. They are valid
-    /// only for the branch and position at which they were computed.
+    /// Discards the requested stop, the state of automatic speed changes (`Pace`) and the planned hold,
+    /// without pausing. They are valid only for the branch and position at which they were computed.
     pub(super) fn forget_plans(&mut self) {
         self.release_stop();
         self.release_rest();

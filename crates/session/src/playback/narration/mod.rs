@@ -51,7 +51,7 @@ impl<'a> Narrator<'a> {
         }
     }
 
-    /// Returns the narrator of the run that files and slides are made from.
+    /// Returns the narrator of the run in the selected pane, from which files and slides are made.
     pub fn of_focused(active: &'a ActiveRun, presets: &'a Presets) -> Narrator<'a> {
         Narrator {
             active,
@@ -102,7 +102,8 @@ impl<'a> Narrator<'a> {
         self.generated()
     }
 
-    /// Returns the current caption. Only captions from a scenario file appear outside the projector view.
+    /// Returns the caption at the cursor. Outside a presentation, there is one only if the run's file has
+    /// captions and the user has not taken over from the tour.
     pub(crate) fn caption(self, view: View) -> Option<Caption> {
         let active = self.active;
         let is_shown =

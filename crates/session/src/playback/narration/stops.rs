@@ -33,7 +33,7 @@ impl fmt::Display for StepCounter {
 }
 
 impl Narrator<'_> {
-    /// Returns the position among the stops of the run.
+    /// Returns which caption the cursor has reached, as in step 3 of 7. The start of the run is step 1.
     pub fn step_counter(self) -> StepCounter {
         let active = self.active;
         // The start of the run is the first step, whether or not it has a caption.
