@@ -9,7 +9,7 @@ use quorate_protocol_api::inspect::Inspect as _;
 use quorate_run::{Run, WriteFate, WritePosition};
 
 use super::doubt::latest_key;
-use super::order::{committed_position, has_single_order, response_step};
+use super::order::{committed_position, has_single_order, response_step, successors};
 use super::{Answer, RequestOutcome};
 
 /// Something that the status adds about a write, because the nodes' values alone would mislead.
@@ -91,12 +91,18 @@ impl WriteRemark {
             .iter()
             .filter(|it| matches!(it.command, Command::Write { key: own, .. } if own == key))
             .filter(|it| it.fate.and_then(|write| write.commit_step) > Some(repair.step))
-            .filter_map(|it| Some((committed_position(it)?, it.command)))
+            .filter_map(|it| Some((committed_position(it)?, it)))
             .collect();
         released.sort_by_key(|(position, _)| *position);
         match released[..] {
-            [.., (_, write), (_, latest)] if write != latest => {
-                Some(WriteRemark::Overwritten { write, latest })
+            [.., (_, write), (_, latest)]
+                if write.command != latest.command
+                    && successors(latest, &recent).next().is_none() =>
+            {
+                Some(WriteRemark::Overwritten {
+                    write: write.command,
+                    latest: latest.command,
+                })
             }
             _ => None,
         }

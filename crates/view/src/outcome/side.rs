@@ -11,8 +11,8 @@ use quorate_run::fault_history::Change;
 use quorate_run::probe::Diagnosis;
 use quorate_run::{RequestState, Run, WriteFate};
 
-use super::Severity;
 use super::order::older_writes;
+use super::{Answer, Severity};
 use crate::{LinkFault, Side, Standing};
 
 /// Whether one side of the network can serve requests after the last fault or repair, and the facts behind
@@ -326,7 +326,9 @@ impl Assessor<'_> {
 
     fn last_committed_write(&self, key: Key) -> Option<&RequestState> {
         let committed = self.recent.iter().filter(|request| {
-            request.command.key() == Some(key) && request.write_fate() == Some(WriteFate::Committed)
+            request.command.key() == Some(key)
+                && request.write_fate() == Some(WriteFate::Committed)
+                && Answer::of_request(request) != Some(Answer::NotSwapped)
         });
         committed.max_by_key(|request| request.fate.and_then(|write| write.position))
     }
