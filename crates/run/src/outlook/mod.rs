@@ -160,12 +160,15 @@ impl<'a> Situation<'a> {
     /// for its attempt. Fast Paxos then falls back to a majority, and Kafka shrinks its ISR.
     fn may_need_fewer(&self, attempt: &TallyView) -> bool {
         let cursor = &self.run.cursor;
-        let heard = count::heard_voters(attempt);
+        let protocol = self.run.protocol();
+        let services = self
+            .side
+            .iter()
+            .filter(|node| protocol.is_external_service(*node));
+        let group = cursor.running(count::heard_voters(attempt).union(services.collect()));
         self.request.replicas.is_none()
-            && cursor.running(heard).contains(attempt.tally.collector)
-            && cursor
-                .monitor
-                .can_serve(self.run.protocol(), cursor.running(heard))
+            && group.contains(attempt.tally.collector)
+            && cursor.monitor.can_serve(protocol, group)
     }
 
     /// Returns whether a refusal may still be on its way. It is an answer, so the vote goes on until it
