@@ -1,12 +1,15 @@
 //! What has become of one node's vote, and which fault keeps it from the collector.
 
 use quorate_core::ids::{NodeId, NodeSet};
+use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::tally::{Requirement, Tally};
 use quorate_protocol_api::view_model::TallyView;
+use quorate_run::Run;
 use quorate_sim::fault_state::FaultState;
 
-use crate::ClusterView;
+use crate::{ClusterView, Standing};
 
 /// The fault that keeps a voter from answering a collector.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -51,14 +54,28 @@ impl Absence {
     }
 
     /// Returns the absence that all the `missing` voters of a tally share, if they share one.
+    ///
+    /// Returns `None` if members without a vote are absent in the same way. "With 1 node down" would then contradict
+    /// the stage.
     pub(super) fn shared_by(
+        run: &Run,
         faults: &FaultState,
         missing: NodeSet,
         tally: &Tally,
     ) -> Option<Absence> {
         let absence = |voter| Absence::under(faults, voter, tally.collector);
         let first = absence(missing.iter().next()?)?;
-        if missing.iter().any(|voter| absence(voter) != Some(first)) {
+        let protocol = run.protocol();
+        let is_member = |node| {
+            !protocol.is_external_service(node)
+                && Standing::of(run, &protocol.info(), node).is_member()
+        };
+        let mut bystanders = NodeSet::all(protocol.size())
+            .difference(tally.voters)
+            .iter();
+        if missing.iter().any(|voter| absence(voter) != Some(first))
+            || bystanders.any(|node| absence(node) == Some(first) && is_member(node))
+        {
             return None;
         }
         let mut present = tally.voters.iter().filter(|it| absence(*it).is_none());

@@ -118,7 +118,7 @@ pub(super) fn missing_voters(run: &Run, attempt: &TallyView) -> Option<Reason> {
     let tally = &attempt.tally;
     let missing = tally.voters.difference(tally.yes);
     let faults = run.cursor().world.fault_state();
-    let absence = Absence::shared_by(&faults, missing, tally)?;
+    let absence = Absence::shared_by(run, &faults, missing, tally)?;
     Some(Reason::OthersAbsent(absence, missing.len()))
 }
 

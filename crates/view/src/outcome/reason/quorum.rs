@@ -51,7 +51,7 @@ pub(super) fn course(run: &Run, request: &RequestState, quorum: &TallyView) -> O
     }
     let count = tally.count();
     let reason = Reason::DidWithout {
-        absence: Absence::shared_by(faults?, missing, tally)?,
+        absence: Absence::shared_by(run, faults?, missing, tally)?,
         count: missing.len(),
         is_just_enough: missing == others && count.required == Some(count.votes),
     };
