@@ -244,6 +244,8 @@ pub(crate) fn default_node(run: &Run, id: ClientId) -> NodeId {
     });
     requested_node
         .flatten()
+        // A plan may name a node that a smaller cluster lacks.
+        .filter(|node| node.0 < run.protocol().size())
         .unwrap_or_else(|| run.protocol().default_node(id))
 }
 
