@@ -196,7 +196,10 @@ impl App {
         let held_client = timeout
             .map(|(client, _)| client)
             .filter(|_| !active.can_return_to_present());
-        let has_unused_clients = has_buttons && session.is_user_in_control();
+        // The user's actions are the plan of the second run, which therefore looks prepared.
+        let first_clients = &active.in_pane(Pane::First).panels().cluster.clients;
+        let has_unused_clients = has_buttons && session.is_user_in_control()
+            || first_clients.iter().all(|client| !client.is_unused);
         // The layout switcher describes the first of two stages.
         let on_fallback = (pane == Pane::First).then(|| self.on_layout_fallback.clone());
         html! {

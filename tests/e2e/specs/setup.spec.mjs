@@ -61,6 +61,12 @@ test("a node that only the second side has can be killed, and a file says which 
   await expectText(page.getByTestId("share-one-side"), "second side");
 });
 
+test("both panes of a presented comparison have the clients that have not acted", async ({ page }) => {
+  await openApp(page, EXPLORE);
+  await press(page, "s", "4", "5", "Enter", "c", "f");
+  await expect(page.locator(".app[data-view=present]").getByTestId("client-B")).toHaveCount(2);
+});
+
 test("the request form forgets a node that a smaller cluster lacks", async ({ page }) => {
   await openApp(page, EXPLORE);
   await page.getByTestId("client-A").dispatchEvent("click");
