@@ -110,6 +110,7 @@ pub fn cluster_view_showing(
         faults,
         leases: run.lease_countdowns(),
         sides,
+        is_program: run.protocol().extensions().program.is_some(),
         components,
         coordinator,
         progress,

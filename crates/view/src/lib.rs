@@ -233,6 +233,8 @@ pub struct ClusterView {
     pub faults: Vec<LinkFault>,
     /// The leases that have not expired, with the time that they had left when this view was built.
     pub leases: Vec<LeaseCountdown>,
+    /// Whether the protocol is a Python program, whose captions are what it has printed.
+    pub is_program: bool,
     /// The connected components of the network, largest first.
     pub components: Vec<NodeSet>,
     /// The sides of a partition in the order of their lowest nodes, or else one side.

@@ -24,7 +24,7 @@ use crate::geometry::outline::Outline;
 use crate::geometry::{Rect, point};
 use crate::layout::{NOTE_HEIGHT, StageLayout};
 use crate::picture::{Anchor, ColorToken, Paint, Shape, TextStyle};
-use crate::text_metrics::{first_fitting, text_width};
+use crate::text_metrics::{MIN_FONT_SIZE, ellipsize, first_fitting, text_width};
 
 const LABEL_PADDING: f64 = 6.0;
 const NOTE_FONT_SIZE: f64 = 14.0;
@@ -229,7 +229,9 @@ impl NodePainter<'_> {
                 .filter_map(|note| note.wordings.last());
             self.join(shortest.cloned())
         });
-        let texts = joined.chain(first.wordings.clone()).collect();
+        let printed = first.wordings.iter().filter(|_| first.is_printed);
+        let cut = printed.map(|text| ellipsize(text, MIN_FONT_SIZE, place.w - 2.0 * LABEL_PADDING));
+        let texts = joined.chain(first.wordings.clone()).chain(cut).collect();
         let x = self.layout.nodes[node.id.index()].center.x;
         let label = Label::fit(texts, NOTE_FONT_SIZE, place, x)?;
         let (kind, mut shapes) = if is_played {

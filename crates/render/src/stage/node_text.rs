@@ -181,6 +181,7 @@ impl NodePainter<'_> {
             .flat_map(|log| &log.entries)
             .any(|it| it.command == command);
         (!is_in_cell).then(|| Note {
+            is_printed: false,
             wordings: vec![format_command(command, self.lang)],
             is_struck: true,
         })
@@ -203,6 +204,14 @@ impl NodePainter<'_> {
             .chain(&text.filler);
         if rest.is_empty() || said.any(|other| other == rest) {
             return;
+        }
+        // Without its end, "[1, 2]" or "(a, b)" would be another value.
+        if self.cluster.is_program {
+            let note = Note::from(vec![rest.to_owned()]);
+            return text.notes.push(Note {
+                is_printed: true,
+                ..note
+            });
         }
         let version = rest
             .strip_prefix(['(', '（'])

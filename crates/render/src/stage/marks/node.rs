@@ -90,6 +90,8 @@ pub struct Note {
     pub wordings: Vec<String>,
     /// Whether the note is struck out, as a lost value is.
     pub is_struck: bool,
+    /// Whether a program has printed the note. If it does not fit, it ends in "…" instead of being left out.
+    pub is_printed: bool,
 }
 
 /// The parts of a drawn node.
@@ -108,6 +110,7 @@ impl From<Vec<String>> for Note {
         Note {
             wordings,
             is_struck: false,
+            is_printed: false,
         }
     }
 }
