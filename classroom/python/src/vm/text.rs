@@ -3,6 +3,7 @@
 use super::{RuntimeResult, Vm};
 use crate::builtins::number::overflow_error;
 use crate::builtins::strings::expect_str;
+use crate::error::ErrorKind;
 use crate::value::{BoundedString, MAX_COLLECTION_LEN, MAX_DISPLAY_LEN, Val};
 
 /// A string that the program is building.
@@ -42,7 +43,7 @@ impl Vm<'_> {
         let calls = formatter.calls;
         let mut inserted_len = 0;
         for call in calls {
-            let result = self.call_sync(&Val::Function(call.method), vec![call.receiver])?;
+            let result = self.call_text_method(&Val::Function(call.method), call.receiver)?;
             let part = if let Val::Description(part) = &result {
                 text.is_description = true;
                 part
@@ -54,6 +55,19 @@ impl Vm<'_> {
             inserted_len += part.len();
         }
         Ok(text)
+    }
+
+    /// Calls `__str__` or `__repr__`. If that uses an unsupported feature, the text is not known, and the
+    /// attributes stand in for it. The program can then print it, but not depend on it.
+    fn call_text_method(&mut self, method: &Val, receiver: Val) -> RuntimeResult<Val> {
+        let offset = self.offset;
+        match self.call_sync(method, vec![receiver.clone()]) {
+            Err(error) if error.kind == ErrorKind::Unsupported => {
+                self.offset = offset;
+                Ok(Val::Description(self.display(&receiver).into()))
+            }
+            result => result,
+        }
     }
 
     /// Returns a string with the `str` of each part.
