@@ -28,8 +28,8 @@ fn new_range(min: f64, max: f64, ends: RangeEnds) -> RuntimeResult<Val> {
 /// Implements `random(a, b)`.
 pub(crate) fn between(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let ends = match as_int(args.first()).and(as_int(args.second())) {
-        Some(_) => RangeEnds::Included,
-        None => RangeEnds::Excluded,
+        Some(_) => RangeEnds::INCLUDED,
+        None => RangeEnds::EXCLUDED,
     };
     new_range(
         vm.expect_number(args.first())?,
@@ -43,14 +43,14 @@ pub(crate) fn uniform(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
         vm.expect_number(args.first())?,
         vm.expect_number(args.second())?,
     );
-    new_range(a.min(b), a.max(b), RangeEnds::Excluded)
+    new_range(a.min(b), a.max(b), RangeEnds::EXCLUDED)
 }
 
 pub(crate) fn randint(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     new_range(
         expect_whole(vm, args.first())?,
         expect_whole(vm, args.second())?,
-        RangeEnds::Included,
+        RangeEnds::INCLUDED,
     )
 }
 
@@ -68,7 +68,7 @@ fn expect_whole(vm: &Vm<'_>, val: &Val) -> RuntimeResult<f64> {
 
 /// Implements `random.random`.
 pub(crate) fn fraction(_: &mut Vm<'_>, _: &CallArgs) -> RuntimeResult<Val> {
-    new_range(0.0, 1.0, RangeEnds::Excluded)
+    new_range(0.0, 1.0, RangeEnds::EXCLUDED)
 }
 
 pub(crate) fn randrange(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
@@ -76,7 +76,7 @@ pub(crate) fn randrange(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> 
         [start, stop] => (expect_whole(vm, start)?, expect_whole(vm, stop)?),
         _ => (0.0, expect_whole(vm, args.first())?),
     };
-    new_range(start, stop - 1.0, RangeEnds::Included)
+    new_range(start, stop - 1.0, RangeEnds::INCLUDED)
 }
 
 /// Applies an operator to a range and a number. Returns `None` if neither operand is a range.
@@ -101,6 +101,14 @@ pub(super) fn range_op(operator: BinaryOp, a: &Val, b: &Val) -> Option<RuntimeRe
         _ => return Some(Err(vm_error!(Unsupported, "python.use_random"))),
     };
     let (min, max) = (low.min(high), low.max(high));
+    let ends = if low > high {
+        RangeEnds {
+            has_min: ends.has_max,
+            has_max: ends.has_min,
+        }
+    } else {
+        ends
+    };
     Some(match operator {
         BinaryOp::FloorDivide => round_range(min, max, ends, f64::floor),
         _ => new_range(min, max, ends),
@@ -117,19 +125,25 @@ pub(super) fn round_range(
     if max - min >= WIDE_RANGE {
         return new_range(min, max, ends);
     }
-    let (low, high) = match ends {
-        RangeEnds::Excluded if min < max => (round(min.next_up()), round(max.next_down())),
-        _ => (round(min), round(max)),
-    };
+    let low = round(if ends.has_min || min == max {
+        min
+    } else {
+        min.next_up()
+    });
+    let high = round(if ends.has_max || min == max {
+        max
+    } else {
+        max.next_down()
+    });
     if low < high {
-        new_range(low, high, RangeEnds::Included)
+        new_range(low, high, RangeEnds::INCLUDED)
     } else {
         truncate(low)
     }
 }
 
 /// Returns the smaller of a random and an ordinary number if `preferred` is `<`, and otherwise the
-/// larger. Returns `None` for other operands, and if too little of the range would remain.
+/// larger. Returns `None` for other operands.
 pub(super) fn cap(preferred: CompareOp, a: &Val, b: &Val) -> Option<RuntimeResult<Val>> {
     let ((Val::RandomRange(min, max, ends), limit) | (limit, Val::RandomRange(min, max, ends))) =
         (a, b)
@@ -144,5 +158,13 @@ pub(super) fn cap(preferred: CompareOp, a: &Val, b: &Val) -> Option<RuntimeResul
     if low >= high && (low > high || min < max) {
         return Some(Ok(limit.clone()));
     }
-    (high - low >= (max - min) * MIN_CAPPED_SHARE).then(|| new_range(low, high, *ends))
+    if high - low < (max - min) * MIN_CAPPED_SHARE {
+        return Some(Err(vm_error!(Unsupported, "python.cap_random")));
+    }
+    // All numbers beyond the limit become the limit, so it does occur.
+    let ends = RangeEnds {
+        has_min: ends.has_min || low > min,
+        has_max: ends.has_max || high < max,
+    };
+    Some(new_range(low, high, ends))
 }

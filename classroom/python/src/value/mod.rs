@@ -84,11 +84,22 @@ pub enum Val {
 
 /// Whether a random number can equal the ends of its range.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum RangeEnds {
+pub struct RangeEnds {
+    pub has_min: bool,
+    pub has_max: bool,
+}
+
+impl RangeEnds {
     /// As for `randint`.
-    Included,
+    pub(crate) const INCLUDED: RangeEnds = RangeEnds {
+        has_min: true,
+        has_max: true,
+    };
     /// As for `uniform`, which practically never returns them.
-    Excluded,
+    pub(crate) const EXCLUDED: RangeEnds = RangeEnds {
+        has_min: false,
+        has_max: false,
+    };
 }
 
 /// A mutable heap object.

@@ -266,7 +266,7 @@ const UNSUPPORTED_CASES: &[(&str, usize, &str)] = &[
     ("a = '{}'.format(random(1, 99)).split()", 1, "description"),
     ("a = int(f'{random(1, 99):.0f}')", 1, "description"),
     ("decide(1, str(ask(others).start()))", 1, "description"),
-    ("a = min(random(1, 9999), 99)", 1, "use_random"),
+    ("a = min(random(1, 9999), 99)", 1, "cap_random"),
     ("a = round(random(1, 40), -2)", 1, "use_random"),
     ("a = {random(1, 99)}", 1, "use_random"),
     ("a = {}.get((1, random(1, 99)))", 1, "use_random"),
