@@ -31,3 +31,5 @@ nested = [1]
 nested.append([2, nested[0]])
 xs.clear()
 print(nested, xs, nested[1][0])
+spent = (x for x in [1, 2])
+print(list(spent), bool(spent))
