@@ -30,6 +30,7 @@ pub enum HistoryEvent {
         node: NodeId,
         term: u32,
     },
+    Restarted(NodeId),
     Reconfigured(Membership),
     Fact(NodeId, Fact),
     Invoked {
@@ -80,6 +81,7 @@ impl HistoryEvent {
             ) => tracked.leader_logs,
             HistoryEvent::Reconfigured(_) => tracked.membership,
             HistoryEvent::LeaderElected { .. } => tracked.leaders,
+            HistoryEvent::Restarted(_) => tracked.active_leader,
             HistoryEvent::Invoked { .. } | HistoryEvent::Completed { .. } => tracked.client_ops,
         }
     }
@@ -107,10 +109,12 @@ pub(crate) struct HistoryVars {
     /// Two nodes were leader in the same term.
     pub election_safety_violated: bool,
     pub membership: Option<Membership>,
-    /// The leader at the time of the last decision, unless an election has happened since. Always
-    /// `None` if not tracked.
+    /// The leader at the time of the last decision, unless it has restarted or an election has happened
+    /// since. Always `None` if not tracked.
     pub active_leader: Option<NodeId>,
     tracks_active_leader: bool,
+    /// The last leader has restarted since its election.
+    has_leader_restarted: bool,
     /// The operations of each client, in invocation order.
     client_ops: Vec<Vec<ClientOp>>,
 }
@@ -143,7 +147,18 @@ impl HistoryVars {
                 let first = first_for_key(&mut self.decided, slot, value);
                 self.agreement_violated |= !is_same_value(protocol, first, value);
                 let latest = self.leaders.last().map(|(_, node)| *node);
-                self.active_leader = latest.filter(|_| self.tracks_active_leader);
+                self.active_leader =
+                    latest.filter(|_| self.tracks_active_leader && !self.has_leader_restarted);
+            }
+            HistoryEvent::Restarted(node) => {
+                if self
+                    .leaders
+                    .last()
+                    .is_some_and(|(_, leader)| *leader == node)
+                {
+                    self.has_leader_restarted = true;
+                    self.active_leader = None;
+                }
             }
             HistoryEvent::Reconfigured(membership) => {
                 if membership.supersedes(self.membership) {
@@ -155,6 +170,7 @@ impl HistoryVars {
             HistoryEvent::LeaderElected { node, term } => {
                 self.election_safety_violated |=
                     first_for_key(&mut self.leaders, term, node) != node;
+                self.has_leader_restarted = false;
                 self.active_leader = None;
             }
             HistoryEvent::Invoked { id, command } => {

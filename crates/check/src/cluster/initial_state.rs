@@ -27,6 +27,9 @@ impl<P: Protocol> Observer<P> for InitialHistory {
         self.0
             .extend(HistoryEvent::from_protocol_event(node, event));
     }
+    fn on_restart(&mut self, node: NodeId) {
+        self.0.push(HistoryEvent::Restarted(node));
+    }
     fn on_request(&mut self, id: RequestId, command: Command) {
         self.0.push(HistoryEvent::Invoked { id, command });
     }

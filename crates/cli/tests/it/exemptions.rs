@@ -187,6 +187,24 @@ fn election_after_the_leader_has_left_office_is_no_disruption() {
 }
 
 #[test]
+fn election_after_a_program_has_restarted_its_leader_is_no_disruption() {
+    let mut scenario = cluster("python");
+    scenario["params"]["program"] = json!([
+        "class Node:",
+        "    def start(self):",
+        "        if self.id == 1:",
+        "            sleep(100)",
+        "            self.disk['term'] = self.disk.get('term', 0) + 1",
+        "            lead(self.disk['term'])",
+        "            decide('x', 1)",
+    ]);
+    let budgets = "--budget kills=1 --budget restarts=1 --budget timeouts=2";
+    let command = format!("explore --livelocks --property no_leader_disruption {budgets}");
+    let search = report(&command, &scenario);
+    assert!(!is_violated(&search), "{search}");
+}
+
+#[test]
 fn stable_leader_of_a_program_is_the_node_that_was_elected_last() {
     for (statement, is_expected) in [("pass", true), ("lead(1)", false)] {
         let mut scenario = cluster("python");

@@ -40,6 +40,7 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
                 });
             }
             RESTART => {
+                step_output.events.push(HistoryEvent::Restarted(me));
                 for twin_index in all_twins {
                     let routing = TwinRouting {
                         twins: &twin_peers,
