@@ -210,6 +210,9 @@ impl Controller<'_> {
     /// editing the run are excluded, because the audience would see them.
     fn speaker_intent(&self, key: &str, shift: bool) -> Option<Intent> {
         let player = &*self.player;
+        if player.ignores_key(key) {
+            return None;
+        }
         let key = key.to_ascii_lowercase();
         let intent = player
             .page_binding(&key, shift)

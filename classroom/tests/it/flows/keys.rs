@@ -158,6 +158,16 @@ fn any_other_command_cancels_a_slide_number() {
 }
 
 #[test]
+fn speaker_window_follows_the_switch_for_single_keys() {
+    for is_on in [true, false] {
+        let mut user = open_with_query(&[("lecture", "quorums"), ("step", "2")]);
+        user.dispatch(Intent::CharacterShortcuts(is_on));
+        user.dispatch(SlideIntent::SpeakerKey("b".to_owned(), false).into());
+        assert_eq!(user.session.presentation().blacked_out, is_on);
+    }
+}
+
+#[test]
 fn page_without_a_toolbar_refuses_every_pointer_mode() {
     let open_lesson = || open_with_query(&[("lesson", "partitions")]);
     let open_embedded = || {

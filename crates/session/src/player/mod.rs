@@ -259,6 +259,11 @@ impl Player {
         self.preferences.has_character_shortcuts
     }
 
+    /// Returns whether `key` types a character, and the user has turned such shortcuts off.
+    pub fn ignores_key(&self, key: &str) -> bool {
+        key.chars().count() == 1 && !self.has_character_shortcuts()
+    }
+
     /// Returns whether the user has turned on the list of phases beside a flowchart, or `None` if the
     /// extension decides that, so that no switch is offered.
     pub fn phases_switch(&self) -> Option<bool> {

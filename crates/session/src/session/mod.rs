@@ -109,7 +109,7 @@ impl Session {
             return Some(Intent::CancelReplay);
         }
         let player = &self.player;
-        if key.chars().count() == 1 && !player.has_character_shortcuts() {
+        if player.ignores_key(key) {
             return None;
         }
         let name = key.to_ascii_lowercase();
