@@ -1,7 +1,16 @@
 // The editor for user-defined protocols.
 
 import { expectAccessible } from "../support/accessibility.mjs";
-import { expectPlaying, expectText, openApp, openEditor, press, repeat, shareLink } from "../support/app.mjs";
+import {
+  expectPlaying,
+  expectText,
+  openApp,
+  openEditor,
+  press,
+  repeat,
+  shareLink,
+  waitForFrames,
+} from "../support/app.mjs";
 import { END_OF_TEXT } from "../support/browsers.mjs";
 import { PHONE } from "../support/data.mjs";
 import { expect, test } from "../support/fixtures.mjs";
@@ -69,4 +78,19 @@ test("on a phone, tabs switch between the program and the stage", async ({ page 
   await page.getByTestId("tab-program").click();
   await expect(editor).toBeVisible();
   await expect(page.getByTestId("stage")).toBeHidden();
+});
+
+test("Tab indents the lines that a drag has selected, even if it ends outside the text", async ({ page }) => {
+  await openApp(page, "?task=majority-quorums");
+  await expect(page.getByTestId("program-task").locator(".passage")).toBeFocused();
+  const editor = page.getByTestId("program");
+  const program = await editor.inputValue();
+  const { x, y } = await editor.boundingBox();
+  await page.mouse.move(x + 120, y + 50);
+  await page.mouse.down();
+  await page.mouse.move(x - 10, y + 15, { steps: 4 });
+  await page.mouse.up();
+  await waitForFrames(page, 2);
+  await press(page, "Tab");
+  await expect(editor).not.toHaveValue(program);
 });

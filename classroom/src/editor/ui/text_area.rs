@@ -84,6 +84,11 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
         let report_word = report_word.clone();
         Callback::from(move |_: KeyboardEvent| report_word())
     };
+    // A drag that ends outside the text is no click.
+    let onselect = {
+        let tab_leaves = tab_leaves.clone();
+        Callback::from(move |_: Event| *tab_leaves.borrow_mut() = false)
+    };
     let onclick = Callback::from(move |_: MouseEvent| {
         tab_leaves.replace(false);
         report_word();
@@ -108,7 +113,7 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
                 <textarea ref={area} data-testid="program" aria-label={&props.label} value={props.text.clone()}
                     spellcheck="false" autocapitalize="off" autocomplete="off" wrap="off"
                     aria-description={context.t(key!("keys.leave_editor"))}
-                    aria-invalid={props.error_line.map(|_| "true")} {onfocus} {oninput} {onkeydown} {onkeyup} {onclick} />
+                    aria-invalid={props.error_line.map(|_| "true")} {onfocus} {oninput} {onkeydown} {onkeyup} {onclick} {onselect} />
             </div>
         </div>
     }
