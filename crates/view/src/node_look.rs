@@ -11,7 +11,7 @@ use quorate_protocol_api::tally::{Reply, Subject, VoteKind};
 use quorate_protocol_api::view_model::RoleKind;
 
 use crate::count::{Count, Hue};
-use crate::count::{Passage, Vote};
+use crate::count::{Transit, Vote};
 use crate::outcome::{AttemptOutcome, SideAvailability};
 use crate::spotlight::Scene;
 use crate::wording::{Tone, Wordings};
@@ -313,7 +313,7 @@ impl<'a> Part<'a> {
     /// Returns whether the collector's message to the node was lost, and that link is still cut.
     fn is_unreached(&self) -> bool {
         let (collector, id) = (self.count.attempt.tally.collector, self.node.id);
-        self.count.traffic.exchange(id).ask == Passage::Lost
+        self.count.traffic.exchange(id).ask == Transit::Lost
             && self.cluster.is_cut(collector.into(), id.into())
     }
 }
@@ -328,7 +328,7 @@ impl Count {
     ) -> Option<LocalizedMsg> {
         let exchange = self.traffic.exchange(node.id);
         let collector = self.attempt.tally.collector;
-        let is_missed = exchange.ask == Passage::Lost && node.status != NodeStatus::Down;
+        let is_missed = exchange.ask == Transit::Lost && node.status != NodeStatus::Down;
         match exchange.loss.filter(|_| is_missed)? {
             LossReason::Cut if !cluster.is_cut(collector.into(), node.id.into()) => {
                 Some(msg!("flow.was_cut_off"))

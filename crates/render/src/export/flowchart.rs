@@ -5,7 +5,7 @@ use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_protocol_api::host::NodeStatus;
-use quorate_view::count::{Passage, Vote};
+use quorate_view::count::{Transit, Vote};
 use quorate_view::flow::{Chart, Voter};
 use quorate_view::{ClusterView, Layer, NodeDetail, UnappliedWrite};
 
@@ -201,7 +201,7 @@ impl Graph<'_> {
             let recipient = request.other_recipient.map(node_id);
             let recipient = recipient.as_deref().unwrap_or(collector);
             self.add_passage([&id, recipient], request.request, label, ColorToken::Client);
-            if request.reply != Passage::Unused {
+            if request.reply != Transit::Unused {
                 let plain = msg!("phase.answer");
                 let label = request.reply_label.first().unwrap_or(&plain);
                 let color = reply_color(request.reply_tone);
@@ -229,9 +229,9 @@ impl Graph<'_> {
         let node = Some(voter.node);
         let (is_ask_cut, is_vote_cut) = (is_cut(hub.zip(node)), is_cut(node.zip(hub)));
         if let Some(ask) = voter.ask.filter(|_| hub != node) {
-            let passage = if is_ask_cut { Passage::Lost } else { ask };
-            let label = ask_label.take_if(|_| !matches!(ask, Passage::Unused | Passage::Moot));
-            self.add_passage([collector, &id], passage, label, ColorToken::Accent);
+            let transit = if is_ask_cut { Transit::Lost } else { ask };
+            let label = ask_label.take_if(|_| !matches!(ask, Transit::Unused | Transit::Moot));
+            self.add_passage([collector, &id], transit, label, ColorToken::Accent);
         }
         let Some(vote) = voter.vote else {
             return;
@@ -254,16 +254,16 @@ impl Graph<'_> {
     fn add_passage(
         &mut self,
         ends: [&str; 2],
-        passage: Passage,
+        transit: Transit,
         label: Option<&LocalizedMsg>,
         color: ColorToken,
     ) {
-        let (line, color) = match passage {
-            Passage::Unused => (ARROW, None),
-            Passage::Moot => (DOTTED, None),
-            Passage::InFlight => (DOTTED, Some(color)),
-            Passage::Delivered => (ARROW, Some(color)),
-            Passage::Lost => (LOST, Some(ColorToken::Danger)),
+        let (line, color) = match transit {
+            Transit::Unused => (ARROW, None),
+            Transit::Moot => (DOTTED, None),
+            Transit::InFlight => (DOTTED, Some(color)),
+            Transit::Delivered => (ARROW, Some(color)),
+            Transit::Lost => (LOST, Some(ColorToken::Danger)),
         };
         self.add_edge(ends, line, label, color);
     }

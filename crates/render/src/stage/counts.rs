@@ -8,7 +8,7 @@ use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::localized::LocalizedMsg;
 use quorate_view::ClusterView;
 use quorate_view::count::{self, Count, Hue, SeatState};
-use quorate_view::count::{Passage, Vote};
+use quorate_view::count::{Transit, Vote};
 use quorate_view::wording::Tone;
 
 use super::edges::{Edges, Stroke};
@@ -186,7 +186,7 @@ pub(super) fn draw_votes(count: &Count, cluster: &ClusterView, layout: &StageLay
         match count.vote(voter) {
             // Its seat shows a refusal, whose arrow would cross those of a rival.
             Vote::No => {}
-            Vote::Lost => edges.passage(edge, Passage::Lost, None, Stroke::Used),
+            Vote::Lost => edges.transit(edge, Transit::Lost, None, Stroke::Used),
             vote if let Some(stroke) = vote_stroke(vote, count.hue) => edges.arrow(edge, stroke),
             _ => {}
         }

@@ -1,7 +1,7 @@
 //! Arrows that show what has passed between two marks: the edges of a flowchart, and the votes on a ring.
 
 use quorate_view::LinkFault;
-use quorate_view::count::Passage;
+use quorate_view::count::Transit;
 
 use super::links::break_symbol;
 use super::messages::markers::cross;
@@ -86,20 +86,20 @@ impl Edges {
 
     /// Adds an edge that shows its link's `fault`, or else the state of its message. `used` is the stroke for
     /// a delivered message.
-    pub(super) fn passage(
+    pub(super) fn transit(
         &mut self,
         edge: CubicBezier,
-        passage: Passage,
+        transit: Transit,
         fault: Option<&LinkFault>,
         used: Stroke,
     ) {
-        match (fault, passage) {
+        match (fault, transit) {
             (Some(fault), _) if fault.cut => self.cut(edge, 0.5),
-            (_, Passage::Lost) => self.lost(edge, CROSS_DISTANCE),
-            (_, Passage::Delivered) => self.arrow(edge, used),
+            (_, Transit::Lost) => self.lost(edge, CROSS_DISTANCE),
+            (_, Transit::Delivered) => self.arrow(edge, used),
             (Some(_), _) => self.arrow(edge, Stroke::Degraded),
-            (None, Passage::Moot) => self.arrow(edge, Stroke::Moot),
-            (None, Passage::Unused | Passage::InFlight) => self.arrow(edge, Stroke::Unused),
+            (None, Transit::Moot) => self.arrow(edge, Stroke::Moot),
+            (None, Transit::Unused | Transit::InFlight) => self.arrow(edge, Stroke::Unused),
         }
     }
 

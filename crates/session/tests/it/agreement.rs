@@ -20,7 +20,7 @@ use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::Scenario;
 use quorate_test_support::random_actions::{OUTAGES, REQUESTS, RandomActions};
 use quorate_test_support::{install_python, millis, open_scenario, par_map, tier};
-use quorate_view::count::Passage;
+use quorate_view::count::Transit;
 use quorate_view::outcome::Answer;
 use quorate_view::protocol_choices::protocol_choices;
 use quorate_view::sequence::{Detail, sequence};
@@ -234,7 +234,7 @@ fn compare_tones(run: &Run, cluster: &ClusterView) -> Result<(), String> {
             continue;
         };
         let card = cluster.clients[id.client.index()].outcome.result();
-        if edges.reply == Passage::Delivered && edges.reply_tone != card.tone {
+        if edges.reply == Transit::Delivered && edges.reply_tone != card.tone {
             let arrow = edges.reply_tone;
             return Err(format!("the arrow is {arrow:?} beside {card:?}"));
         }

@@ -28,7 +28,7 @@ use crate::wording::{Tone, Wordings};
 use crate::{ClusterView, Layer};
 pub use caption::{Caption, quorum_caption};
 pub use seats::{Seat, SeatRow, SeatState};
-pub use traffic::Passage;
+pub use traffic::Transit;
 use traffic::VoteTraffic;
 
 /// The status of one node's vote in a count.
@@ -180,9 +180,9 @@ impl Count {
         match exchange.answer {
             _ if attempt.tally.yes.contains(node) => Vote::Yes,
             _ if attempt.tally.no.contains(node) => Vote::No,
-            Passage::Delivered if is_late && exchange.is_yes() => Vote::Late,
-            Passage::Delivered if exchange.answer_kind == Some(MessageKind::Rejection) => Vote::No,
-            Passage::Lost => Vote::Lost,
+            Transit::Delivered if is_late && exchange.is_yes() => Vote::Late,
+            Transit::Delivered if exchange.answer_kind == Some(MessageKind::Rejection) => Vote::No,
+            Transit::Lost => Vote::Lost,
             _ => Vote::Missing,
         }
     }
@@ -207,7 +207,7 @@ impl Count {
 
     pub(crate) fn has_asked(&self, node: NodeId) -> bool {
         let tally = &self.attempt.tally;
-        self.traffic.exchange(node).ask != Passage::Unused
+        self.traffic.exchange(node).ask != Transit::Unused
             || tally.yes.union(tally.no).contains(node)
     }
 

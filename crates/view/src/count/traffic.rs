@@ -29,7 +29,7 @@ const MAX_RECORDS_SEARCHED: usize = 512;
 
 /// The delivery status of the message on one arrow of the stage, such as that from the collector to a voter.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum Passage {
+pub enum Transit {
     #[default]
     Unused,
     InFlight,
@@ -65,8 +65,8 @@ pub(crate) struct VoteTraffic {
 /// The collector's message to one node, and that node's answer.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub(crate) struct Exchange {
-    pub ask: Passage,
-    pub answer: Passage,
+    pub ask: Transit,
+    pub answer: Transit,
     /// What the answer says, if there is one.
     pub answer_kind: Option<MessageKind>,
     /// The step in which the answer was sent, if there is one.
@@ -82,8 +82,8 @@ pub(crate) struct Exchange {
 pub(crate) struct ClientTraffic {
     /// The node to which the client last sent the request.
     pub contacted: Option<NodeId>,
-    pub request: Passage,
-    pub reply: Passage,
+    pub request: Transit,
+    pub reply: Transit,
     pub response: Option<Response>,
     /// The last answer that has told the client to try again later or elsewhere, and its sender.
     pub deferral: Option<(NodeId, Response)>,
@@ -119,7 +119,7 @@ impl VoteTraffic {
     /// Returns the nodes to which the collector has sent its question.
     pub(crate) fn asked(&self) -> NodeSet {
         let nodes = (0..).map(NodeId).zip(&self.exchanges);
-        let asked = nodes.filter(|(_, exchange)| exchange.ask != Passage::Unused);
+        let asked = nodes.filter(|(_, exchange)| exchange.ask != Transit::Unused);
         asked.map(|(node, _)| node).collect()
     }
 
@@ -253,9 +253,9 @@ impl Exchange {
     /// Adds one of the collector's messages. A retry changes nothing until it has come further than
     /// the messages before it, so that the edges do not flicker.
     fn add_question(&mut self, run: &Run, ask: &RecordedMessage) {
-        let passage = passage(run, ask);
-        self.ask = furthest(self.ask, passage);
-        if let (Passage::Lost, DeliveryStatus::Lost(_, reason)) = (passage, ask.status) {
+        let transit = transit(run, ask);
+        self.ask = furthest(self.ask, transit);
+        if let (Transit::Lost, DeliveryStatus::Lost(_, reason)) = (transit, ask.status) {
             self.loss = Some(reason);
         }
     }
@@ -263,8 +263,8 @@ impl Exchange {
     /// Returns what the node sent back in the step in which it received `ask`. Returns `None` if a yes from
     /// the node has already arrived, since only a refusal can be replaced by a later answer.
     fn answer_to<'r>(self, run: &'r Run, ask: &RecordedMessage) -> Option<&'r RecordedMessage> {
-        let is_final = self.answer == Passage::Delivered && self.is_yes();
-        if is_final || passage(run, ask) != Passage::Delivered {
+        let is_final = self.answer == Transit::Delivered && self.is_yes();
+        if is_final || transit(run, ask) != Transit::Delivered {
             return None;
         }
         let sent = messages_since(run, ask.status_step);
@@ -275,17 +275,17 @@ impl Exchange {
     /// Adds a node's answer, unless an earlier one has come further. An answer that was lost to a cut link or a
     /// crashed collector is not marked as lost, since those faults have marks of their own, which a repair removes.
     fn add_answer(&mut self, run: &Run, answer: &RecordedMessage, kind: MessageKind) {
-        let passage = match (passage(run, answer), answer.status) {
+        let transit = match (transit(run, answer), answer.status) {
             (
-                Passage::Lost,
+                Transit::Lost,
                 DeliveryStatus::Lost(_, LossReason::Cut | LossReason::ReceiverDown),
-            ) => Passage::Moot,
-            (passage, _) => passage,
+            ) => Transit::Moot,
+            (transit, _) => transit,
         };
-        if furthest(self.answer, passage) == passage {
-            (self.answer, self.answer_kind) = (passage, Some(kind));
+        if furthest(self.answer, transit) == transit {
+            (self.answer, self.answer_kind) = (transit, Some(kind));
             self.answer_send_step = Some(answer.send_step);
-            if passage == Passage::Delivered {
+            if transit == Transit::Delivered {
                 self.answer_step = answer.status_step;
             }
         }
@@ -308,10 +308,10 @@ impl ClientTraffic {
         let trigger = counted.and_then(|(first_step, _)| arrival_in(run, first_step));
         for message in messages_since(run, request.invoke_step).chain(trigger) {
             if matches!(message.body, MessageBody::Request { id, .. } if id == request.id) {
-                let passage = passage(run, message);
+                let transit = transit(run, message);
                 // Once a node counts for the request, what matters is how it got there.
-                if counted.is_none() || furthest(traffic.request, passage) == passage {
-                    (traffic.contacted, traffic.request) = (message.key.to.node(), passage);
+                if counted.is_none() || furthest(traffic.request, transit) == transit {
+                    (traffic.contacted, traffic.request) = (message.key.to.node(), transit);
                 }
             }
         }
@@ -325,11 +325,11 @@ impl ClientTraffic {
             if Lie::of(run, message).is_some() {
                 continue;
             }
-            let passage = passage(run, message);
+            let transit = transit(run, message);
             if !matches!(response, Response::Redirect(_) | Response::Busy) {
-                traffic.reply = furthest(traffic.reply, passage);
+                traffic.reply = furthest(traffic.reply, transit);
                 traffic.response = Some(response);
-            } else if passage == Passage::Delivered {
+            } else if transit == Transit::Delivered {
                 traffic.deferral = message.key.from.node().map(|node| (node, response));
             }
         }
@@ -338,10 +338,10 @@ impl ClientTraffic {
         match request.answered.map(|(_, response)| response) {
             // A client that has timed out ignores the reply.
             Some(answer) if timeouts.contains(&answer) && traffic.response != Some(answer) => {
-                traffic.reply = Passage::Unused;
+                traffic.reply = Transit::Unused;
             }
             None | Some(Response::Indeterminate) => {}
-            response => (traffic.reply, traffic.response) = (Passage::Delivered, response),
+            response => (traffic.reply, traffic.response) = (Transit::Delivered, response),
         }
         traffic
     }
@@ -409,22 +409,22 @@ fn first_and_last_messages(
 
 /// Returns how far a message has come at the cursor. After a rewind, the trace already has the arrival of a
 /// message that the stage must still show in flight.
-fn passage(run: &Run, message: &RecordedMessage) -> Passage {
+fn transit(run: &Run, message: &RecordedMessage) -> Transit {
     let position = run.position();
     match message.status {
-        _ if message.status_step >= position.step => Passage::InFlight,
-        DeliveryStatus::Delivered(_) => Passage::Delivered,
-        DeliveryStatus::Lost(at, _) if at <= position.at => Passage::Lost,
-        _ => Passage::InFlight,
+        _ if message.status_step >= position.step => Transit::InFlight,
+        DeliveryStatus::Delivered(_) => Transit::Delivered,
+        DeliveryStatus::Lost(at, _) if at <= position.at => Transit::Lost,
+        _ => Transit::InFlight,
     }
 }
 
-fn furthest(a: Passage, b: Passage) -> Passage {
-    let rank = |passage: &Passage| match passage {
-        Passage::Unused | Passage::Moot => 0,
-        Passage::InFlight => 1,
-        Passage::Lost => 2,
-        Passage::Delivered => 3,
+fn furthest(a: Transit, b: Transit) -> Transit {
+    let rank = |transit: &Transit| match transit {
+        Transit::Unused | Transit::Moot => 0,
+        Transit::InFlight => 1,
+        Transit::Lost => 2,
+        Transit::Delivered => 3,
     };
     std::cmp::max_by_key(a, b, rank)
 }

@@ -13,7 +13,7 @@ use super::content::{ChartContent, Request};
 use super::voters::may_vote;
 use super::{Chart, Collector, FlowView, RequestEdges, Tone, Wordings, text};
 use crate::count::Count;
-use crate::count::Passage;
+use crate::count::Transit;
 use crate::count::traffic::VoteTraffic;
 use crate::outcome::{Attempt, AttemptOutcome};
 use crate::spotlight::Scene;
@@ -147,11 +147,11 @@ impl<'a> ChartBuilder<'a> {
         let (reply, reply_label, reply_tone) = match (traffic.response, self.deferral(request)) {
             (None, Some((node, deferral))) => {
                 let label = text::deferral(deferral, other_than_collector(node));
-                (Passage::Delivered, label, Tone::Pending)
+                (Transit::Delivered, label, Tone::Pending)
             }
             (response, _) => {
                 let mut label = text::replies_needed(self.flow.replies_needed);
-                let delivered = response.filter(|_| traffic.reply == Passage::Delivered);
+                let delivered = response.filter(|_| traffic.reply == Transit::Delivered);
                 if let Some(response) = delivered.filter(|_| label.is_empty()) {
                     label.push(describe_response(response, Some(request.outcome.command)).label);
                 }
@@ -168,7 +168,7 @@ impl<'a> ChartBuilder<'a> {
                 _ => text::forwarded_request(plain, via),
             },
             request: if is_counted {
-                Passage::Delivered
+                Transit::Delivered
             } else {
                 traffic.request
             },

@@ -1,6 +1,6 @@
 //! The contents of one flowchart, from its top row to its bottom row.
 
-use crate::count::{Passage, Vote};
+use crate::count::{Transit, Vote};
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::localized::LocalizedMsg;
 
@@ -37,11 +37,11 @@ pub struct Chart {
 pub struct RequestEdges {
     pub client: ClientId,
     pub label: Wordings,
-    pub request: Passage,
+    pub request: Transit,
     /// The node that got the request, if the collector has never heard of it. No edge then joins the
     /// client to the collector.
     pub other_recipient: Option<NodeId>,
-    pub reply: Passage,
+    pub reply: Transit,
     /// Whether the client is still waiting for its answer.
     pub is_awaited: bool,
     /// Quotes the reply that the client has got, or says how many it waits for.
@@ -67,7 +67,7 @@ pub struct Collector {
 pub struct Voter {
     pub node: NodeId,
     /// The edge from the collector.
-    pub ask: Option<Passage>,
+    pub ask: Option<Transit>,
     /// The edge to the count.
     pub vote: Option<Vote>,
 }

@@ -6,7 +6,7 @@ use quorate_protocol_api::view_model::Phase;
 use super::builder::ChartBuilder;
 use super::content::Request;
 use super::{StepState, Tone};
-use crate::count::Passage;
+use crate::count::Transit;
 use crate::count::traffic::VoteTraffic;
 use crate::outcome::{Attempt, AttemptOutcome, Severity};
 
@@ -113,10 +113,10 @@ impl ChartBuilder<'_> {
                     .iter()
                     .map(|node| traffic.exchange(node).ask)
             };
-            if !asks().any(|ask| ask == Passage::Delivered) {
+            if !asks().any(|ask| ask == Transit::Delivered) {
                 let running = self.cluster.running_nodes();
                 let can_go_on = running.contains(shown.tally.collector)
-                    || asks().any(|ask| ask == Passage::InFlight);
+                    || asks().any(|ask| ask == Transit::InFlight);
                 phases[phase] = if shown.outcome.is_destroyed() || !can_go_on {
                     StepState::Halted
                 } else {
@@ -145,16 +145,16 @@ fn has_recovered(shown: &Attempt, traffic: &VoteTraffic) -> bool {
     let is_failover = tally.subject.is_election() && tally.subject.term() > 1;
     let was_asked_again = |node| {
         let exchange = traffic.exchange(node);
-        exchange.loss.is_some() && exchange.ask == Passage::Delivered
+        exchange.loss.is_some() && exchange.ask == Transit::Delivered
     };
     shown.is_won() && (is_failover || tally.yes.iter().any(was_asked_again))
 }
 
 fn reply_state(request: &Request) -> StepState {
     match request.traffic.reply {
-        Passage::Unused | Passage::Moot => StepState::NotReached,
-        Passage::InFlight => StepState::Active,
-        Passage::Delivered => StepState::Done,
-        Passage::Lost => StepState::Halted,
+        Transit::Unused | Transit::Moot => StepState::NotReached,
+        Transit::InFlight => StepState::Active,
+        Transit::Delivered => StepState::Done,
+        Transit::Lost => StepState::Halted,
     }
 }

@@ -6,7 +6,7 @@ use super::Voter;
 use super::builder::ChartBuilder;
 use crate::NodeDetail;
 use crate::count::Count;
-use crate::count::{Passage, Vote};
+use crate::count::{Transit, Vote};
 
 impl ChartBuilder<'_> {
     pub(super) fn voter(&self, node: &NodeDetail) -> Voter {
@@ -14,9 +14,9 @@ impl ChartBuilder<'_> {
         let (ask, vote) = match self.shown_count() {
             None => {
                 let (ask, vote) = if self.is_without_vote() {
-                    (Passage::Moot, Vote::Missing)
+                    (Transit::Moot, Vote::Missing)
                 } else {
-                    (Passage::Unused, Vote::NotCalled)
+                    (Transit::Unused, Vote::NotCalled)
                 };
                 let is_replica = node.stores_data && node.standing.is_member();
                 (is_replica.then_some(ask), may_vote(node).then_some(vote))
@@ -39,16 +39,16 @@ impl ChartBuilder<'_> {
     }
 
     /// Returns what has passed over the edge from the collector to a node.
-    fn ask(&self, node: &NodeDetail, count: &Count) -> Passage {
+    fn ask(&self, node: &NodeDetail, count: &Count) -> Transit {
         let has_voted = matches!(count.vote(node.id), Vote::Yes | Vote::No);
         // Where every node counts, a vote need not answer a message of the collector.
         let is_answer =
             node.id == count.attempt.tally.collector || self.flow.counting != Counting::EveryNode;
         if has_voted && is_answer {
-            Passage::Delivered
+            Transit::Delivered
         } else if !has_voted && count.repaired_fault(node, self.cluster).is_some() {
             // A cross would suggest that the fault lasts.
-            Passage::Moot
+            Transit::Moot
         } else {
             count.traffic.exchange(node.id).ask
         }

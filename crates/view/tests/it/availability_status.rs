@@ -10,7 +10,7 @@ use quorate_sim::action::Action;
 use quorate_sim::delay::Delay;
 use quorate_sim::scenario::Scenario;
 use quorate_test_support::scenario_with;
-use quorate_view::count::Passage;
+use quorate_view::count::Transit;
 use quorate_view::outcome::{Activity, Commit, RequestOutcome, RequestProgress};
 use quorate_view::phases::PhaseChartState;
 use quorate_view::status::{Status, StatusKind, StatusLine, diagnosed_status};
@@ -444,5 +444,5 @@ fn timeout_that_counts_as_a_failure_is_no_reply() {
     assert_eq!(progress(&run), Some(expected));
     let chart = cluster_view(&run).chart(0);
     let edges = chart.and_then(|chart| chart.request);
-    assert_eq!(edges.map(|edges| edges.reply), Some(Passage::Unused));
+    assert_eq!(edges.map(|edges| edges.reply), Some(Transit::Unused));
 }

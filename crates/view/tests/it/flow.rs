@@ -12,7 +12,7 @@ use quorate_run::Run;
 use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
 use quorate_test_support::{all_scenarios, millis, open_scenario, scenario_with};
-use quorate_view::count::{Passage, Vote};
+use quorate_view::count::{Transit, Vote};
 use quorate_view::flow::{Chart, Seats, StepState};
 use quorate_view::request_row::rewind_to_outcome;
 use quorate_view::spotlight::UserChoice;
@@ -133,10 +133,10 @@ fn rewound_chart_does_not_show_what_happens_later() {
     });
     let step = run.position().step;
     wait(&mut run, 500);
-    assert_eq!(chart_of(&run, 0).voters[4].ask, Some(Passage::Lost));
+    assert_eq!(chart_of(&run, 0).voters[4].ask, Some(Transit::Lost));
     run.seek_to_step(step);
     assert_eq!(chart_of(&run, 0), proposing);
-    assert_eq!(proposing.voters[4].ask, Some(Passage::InFlight));
+    assert_eq!(proposing.voters[4].ask, Some(Transit::InFlight));
 }
 
 #[test]
@@ -148,7 +148,7 @@ fn cross_of_a_lost_message_goes_once_its_cause_is_repaired() {
     write(&mut run, 0, NodeId(0), 7);
     wait(&mut run, 500);
     act(&mut run, Action::Restart(NodeId(4)));
-    assert_eq!(chart_of_write(&run, 7).voters[4].ask, Some(Passage::Moot));
+    assert_eq!(chart_of_write(&run, 7).voters[4].ask, Some(Transit::Moot));
     assert_eq!(
         english(&look(&view_of_write(&run, 7), NodeId(4)).remark),
         "was down"
@@ -274,7 +274,7 @@ fn request_that_waits_for_an_election_shows_who_got_it_and_what_that_node_said()
         assert_eq!(edges.other_recipient.or(chart.collector.node), Some(asked));
         assert_eq!(
             (edges.reply, edges.reply_tone),
-            (Passage::Delivered, Tone::Pending)
+            (Transit::Delivered, Tone::Pending)
         );
         assert!(english(&edges.reply_label).contains("unavailable"));
         recipients.insert(edges.other_recipient);

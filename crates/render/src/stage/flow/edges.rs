@@ -3,7 +3,7 @@
 use quorate_core::ids::Endpoint;
 use quorate_sim::action::LinkOverride;
 use quorate_view::LinkFault;
-use quorate_view::count::{Passage, Vote};
+use quorate_view::count::{Transit, Vote};
 use quorate_view::flow::Voter;
 
 use super::{CORNER_RADIUS, ChartPainter, reply_color};
@@ -93,21 +93,21 @@ impl ChartPainter<'_> {
         // The collector has nothing to do with a request that went to another node.
         let request = request.filter(|request| request.other_recipient.is_none());
         // The one edge points the way of the latest message, unless only the other way is faulty.
-        let reply = request.filter(|request| request.reply != Passage::Unused);
+        let reply = request.filter(|request| request.reply != Transit::Unused);
         let shows_reply = match (inbound, outbound) {
             (Some(_), None) => false,
             (None, Some(_)) => true,
             _ => reply.is_some(),
         };
         if shows_reply {
-            let (passage, stroke) = reply.map_or((Passage::Unused, Stroke::Unused), |it| {
+            let (transit, stroke) = reply.map_or((Transit::Unused, Stroke::Unused), |it| {
                 (it.reply, Stroke::Answered(reply_color(it.reply_tone)))
             });
-            edges.passage(self.places.reply_edge(port), passage, outbound, stroke);
+            edges.transit(self.places.reply_edge(port), transit, outbound, stroke);
         } else {
-            let passage = request.map_or(Passage::Unused, |request| request.request);
+            let transit = request.map_or(Transit::Unused, |request| request.request);
             let stroke = Stroke::Answered(ColorToken::Client);
-            edges.passage(self.places.request_edge(port), passage, inbound, stroke);
+            edges.transit(self.places.request_edge(port), transit, inbound, stroke);
         }
     }
 
@@ -120,7 +120,7 @@ impl ChartPainter<'_> {
             _ if self.chart.collector.node == Some(voter.node) => {
                 edges.add(ask_edge, Stroke::SameNode, "");
             }
-            Some(ask) => edges.passage(ask_edge, ask, outbound, Stroke::Used),
+            Some(ask) => edges.transit(ask_edge, ask, outbound, Stroke::Used),
             None if is_cut(outbound) || is_cut(inbound) => edges.cut(ask_edge, 0.5),
             None => {}
         }
@@ -130,11 +130,11 @@ impl ChartPainter<'_> {
             Some(vote) if let Some(stroke) = self.vote_stroke(vote) => {
                 edges.arrow(vote_edge, stroke);
             }
-            Some(Vote::Lost) => edges.passage(vote_edge, Passage::Lost, inbound, Stroke::Used),
+            Some(Vote::Lost) => edges.transit(vote_edge, Transit::Lost, inbound, Stroke::Used),
             // Nothing is going to come from a node that is down, or that the question cannot reach.
             Some(_) if is_down || is_cut(outbound) && is_cut(inbound) => {}
             Some(_) => {
-                edges.passage(vote_edge, Passage::Unused, inbound, Stroke::Used);
+                edges.transit(vote_edge, Transit::Unused, inbound, Stroke::Used);
             }
             None => {}
         }
@@ -150,7 +150,7 @@ impl ChartPainter<'_> {
             voters.filter(|voter| Some(voter.node) != self.chart.collector.node)
         };
         let stroke = |is_used, used| if is_used { used } else { Stroke::Unused };
-        let is_asked = others().any(|voter| voter.ask == Some(Passage::Delivered));
+        let is_asked = others().any(|voter| voter.ask == Some(Transit::Delivered));
         edges.arrow(into, stroke(is_asked, Stroke::Used));
         let has_vote = others().any(|voter| voter.vote == Some(Vote::Yes));
         let counted = self.vote_stroke(Vote::Yes).filter(|_| has_vote);

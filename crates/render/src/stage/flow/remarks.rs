@@ -2,7 +2,7 @@
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_view::count::Passage;
+use quorate_view::count::Transit;
 use quorate_view::flow::Chart;
 
 use super::{ChartPainter, text};
@@ -126,7 +126,7 @@ pub(in crate::stage) fn request_remark(chart: &Chart) -> Vec<LocalizedMsg> {
     match &chart.request {
         Some(request) if request.other_recipient.is_some() => request.label.clone(),
         // The client's card shows a final answer.
-        Some(request) if request.is_awaited && request.reply != Passage::Lost => {
+        Some(request) if request.is_awaited && request.reply != Transit::Lost => {
             request.reply_label.clone()
         }
         _ => Vec::new(),
