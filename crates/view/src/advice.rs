@@ -6,7 +6,7 @@ use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_run::outlook::Obstacle;
-use quorate_run::probe::{Blocker, Diagnosis, Remedy, Repair};
+use quorate_run::probe::{BlockingNode, Diagnosis, Remedy, Repair};
 use quorate_run::{PropertyState, PropertyStatus, Run, WriteFate};
 
 use crate::ClusterView;
@@ -21,12 +21,12 @@ pub enum Advice {
         id: RequestId,
         command: Command,
         remedy: Remedy,
-        blocker: Option<Blocker>,
+        blocker: Option<BlockingNode>,
     },
     /// After `remedy`, the cluster answers new requests.
     Restore {
         remedy: Remedy,
-        blocker: Option<Blocker>,
+        blocker: Option<BlockingNode>,
         /// Whether the write that the status reports must be repeated, because it has failed or cannot be rescued.
         write_again: bool,
     },

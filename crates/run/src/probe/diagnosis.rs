@@ -31,7 +31,7 @@ pub struct Diagnosis {
     /// `probed_requests` for what rescues it.
     pub repairs: Vec<Repair>,
     /// The node that blocks the others, if there is exactly one.
-    pub blocker: Option<Blocker>,
+    pub blocker: Option<BlockingNode>,
     /// A combination that helps when no single repair does.
     pub combined_repair: Option<CombinedRepair>,
     /// How many more arbitrary node failures are tolerated.
@@ -94,7 +94,7 @@ pub enum Repair {
 /// A leader or candidate that cannot reach a quorum, but whose messages keep other nodes from
 /// making progress.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
-pub struct Blocker {
+pub struct BlockingNode {
     pub node: NodeId,
     /// The running nodes that receive its messages.
     pub recipients: NodeSet,
@@ -103,7 +103,7 @@ pub struct Blocker {
     pub is_leader: bool,
 }
 
-impl Blocker {
+impl BlockingNode {
     pub fn describe(self) -> LocalizedMsg {
         let node = self.node;
         let heard_by = self.recipients;

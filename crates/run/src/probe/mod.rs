@@ -41,7 +41,7 @@ use quorate_sim::world::World;
 
 use crate::{BranchId, Run};
 use connectivity::Connectivity;
-pub use diagnosis::{Blocker, CombinedRepair, Diagnosis, ProbedRequest, Remedy, Repair};
+pub use diagnosis::{BlockingNode, CombinedRepair, Diagnosis, ProbedRequest, Remedy, Repair};
 pub(crate) use first_stage::RequestMemo;
 pub use probed_request::PendingOutcome;
 use probed_request::{FateRollouts, MAX_PENDING_OUTCOMES};
@@ -347,7 +347,7 @@ impl Probe {
 
     /// Finds a node that cannot reach a quorum and whose removal lets the others proceed. If
     /// several nodes qualify, a node is reported only if its messages reach every running node.
-    fn find_blocker(&mut self) -> Result<Option<Blocker>, OutOfBudget> {
+    fn find_blocker(&mut self) -> Result<Option<BlockingNode>, OutOfBudget> {
         let connectivity = &self.connectivity;
         let stuck = self.stuck_nodes().iter();
         let role = |id: NodeId| {
@@ -357,12 +357,12 @@ impl Probe {
                 .describe_node(id, &node.durable, &node.volatile)
                 .kind
         };
-        let blockers = stuck.map(|node| Blocker {
+        let blockers = stuck.map(|node| BlockingNode {
             node,
             recipients: connectivity.receivers(node).without(node),
             is_leader: role(node) == RoleKind::Leader,
         });
-        let mut blockers: Vec<Blocker> = blockers
+        let mut blockers: Vec<BlockingNode> = blockers
             .filter(|blocker| !blocker.recipients.is_empty())
             .collect();
         if blockers.len() > 1 {

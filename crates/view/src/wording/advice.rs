@@ -3,7 +3,7 @@
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::localized::{LocalizedMsg, MsgArg};
 use quorate_core::msg;
-use quorate_run::probe::{Blocker, CombinedRepair, Remedy, Repair};
+use quorate_run::probe::{BlockingNode, CombinedRepair, Remedy, Repair};
 
 use super::{request_name, sentences};
 use crate::advice::{Advice, Tolerance};
@@ -87,7 +87,7 @@ fn describe_tolerance(tolerance: Tolerance, is_sharded: bool) -> LocalizedMsg {
     }
 }
 
-fn with_blocker(blocker: Option<Blocker>, advice: LocalizedMsg) -> LocalizedMsg {
+fn with_blocker(blocker: Option<BlockingNode>, advice: LocalizedMsg) -> LocalizedMsg {
     match blocker {
         Some(blocker) => sentences(blocker.describe(), advice),
         None => advice,
