@@ -108,7 +108,7 @@ fn build(reader: &mut ParamReader<'_>) -> Result<DynProtocol, ParamError> {
         timeout: reader.duration(param!(paxos, timeout_ms), 20..=10_000, 250)?,
     };
     Ok(if is_multi {
-        DynProtocol::new(MultiPaxos(config))
+        DynProtocol::new(MultiPaxos { settings: config })
     } else {
         DynProtocol::new(SinglePaxos::with_acceptors(
             config,

@@ -82,7 +82,7 @@ impl StepContext<'_, Raft> {
             }
         }
         let commit = self.volatile.commit_index;
-        let threshold = self.config.0.compaction_threshold;
+        let threshold = self.config.settings.compaction_threshold;
         self.durable.log.maybe_compact(commit, threshold, self.out);
     }
 

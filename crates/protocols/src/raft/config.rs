@@ -208,7 +208,10 @@ fn build(reader: &mut ParamReader<'_>) -> Result<DynProtocol, ParamError> {
     };
     let mut logs = reader.initial_logs();
     logs.truncate(nodes.into());
-    Ok(DynProtocol::new(Raft(config, logs)))
+    Ok(DynProtocol::new(Raft {
+        settings: config,
+        initial_logs: logs,
+    }))
 }
 
 /// The minimum election timeout. This and the following constants are percentages of the base

@@ -4,7 +4,7 @@
 //! votes. Each voter answers in `on_request_vote`. The candidate records the answer in
 //! `on_request_vote_response`, and `count_votes` makes it the leader once it has a quorum.
 //!
-//! `self.config.0` is the `Config`. Conditions such as `is_log_up_to_date` are in `rules`. They are
+//! `self.config.settings` is the `Config`. Conditions such as `is_log_up_to_date` are in `rules`. They are
 //! joined by `&` instead of `&&`, so that each is evaluated and the app can show all that have failed.
 
 use std::collections::VecDeque;
@@ -36,7 +36,7 @@ impl StepContext<'_, Raft> {
     /// Restarts the election timer, or cancels it if this node is the leader or cannot campaign.
     pub(super) fn reset_election_timer(&mut self) {
         if self.can_campaign() && !self.is_leader() {
-            let timeout = self.config.0.election_timeout(self.me);
+            let timeout = self.config.settings.election_timeout(self.me);
             self.out.set_timer(Timer::Election, timeout);
         } else {
             self.out.cancel_timer(Timer::Election);
@@ -76,12 +76,12 @@ impl StepContext<'_, Raft> {
         if self.is_leader() || !self.can_campaign() {
             return;
         }
-        if self.volatile.has_recent_leader && self.config.0.read_mode == ReadMode::Lease {
+        if self.volatile.has_recent_leader && self.config.settings.read_mode == ReadMode::Lease {
             // Honor the leader's lease even if the timer was fired early.
             return self.reset_election_timer();
         }
         self.volatile.leader = None;
-        if self.config.0.pre_vote {
+        if self.config.settings.pre_vote {
             self.campaign(VoteReason::PreVote);
         } else {
             self.campaign(VoteReason::ElectionTimeout);
@@ -138,7 +138,7 @@ impl StepContext<'_, Raft> {
         let is_pre_vote = reason == VoteReason::PreVote;
         // Leader stickiness: a node that is merely cut off from a live leader must not depose it.
         let protects_leader = reason != VoteReason::LeadershipTransfer
-            && (is_pre_vote || self.config.0.has_leader_stickiness());
+            && (is_pre_vote || self.config.settings.has_leader_stickiness());
         let keeps_term = is_pre_vote || protects_leader && self.has_live_leader();
         let adopts_term = !keeps_term && self.is_later_term(term);
 
@@ -238,7 +238,7 @@ impl StepContext<'_, Raft> {
             rejections_at_match: 0,
         };
         self.volatile.role = Role::Leader(Box::new(Leader {
-            progress: vec![progress; usize::from(self.config.0.nodes)],
+            progress: vec![progress; usize::from(self.config.settings.nodes)],
             term_start,
             round: 0,
             round_times: VecDeque::new(),
@@ -260,12 +260,12 @@ impl StepContext<'_, Raft> {
         if below <= self.volatile.commit_index {
             self.out.emit(members.to_event(below));
         }
-        if self.config.0.check_quorum {
-            let timeout = self.config.0.fixed_timeout(MIN_ELECTION_PERCENT);
+        if self.config.settings.check_quorum {
+            let timeout = self.config.settings.fixed_timeout(MIN_ELECTION_PERCENT);
             self.out.set_timer(Timer::CheckQuorum, timeout);
         }
         // Append a no-op (§8), so that entries of earlier terms can be committed.
-        if self.config.0.no_op && !self.config.0.defects.commit_old_terms {
+        if self.config.settings.no_op && !self.config.settings.defects.commit_old_terms {
             self.append_as_leader(LogCommand::NOOP, None);
         }
         self.send_heartbeats();
@@ -295,9 +295,9 @@ impl StepContext<'_, Raft> {
         self.become_follower();
         self.volatile.leader = Some(leader);
         self.reset_election_timer();
-        if self.config.0.pre_vote || self.config.0.has_leader_stickiness() {
+        if self.config.settings.pre_vote || self.config.settings.has_leader_stickiness() {
             self.volatile.has_recent_leader = true;
-            let timeout = self.config.0.fixed_timeout(MIN_ELECTION_PERCENT);
+            let timeout = self.config.settings.fixed_timeout(MIN_ELECTION_PERCENT);
             self.out.set_timer(Timer::LeaderContact, timeout);
         }
         true
@@ -315,7 +315,7 @@ impl StepContext<'_, Raft> {
             }
         }
         if self.durable.log.members().is_quorum(active) {
-            let timeout = self.config.0.fixed_timeout(MIN_ELECTION_PERCENT);
+            let timeout = self.config.settings.fixed_timeout(MIN_ELECTION_PERCENT);
             self.out.set_timer(Timer::CheckQuorum, timeout);
         } else {
             self.become_follower();
@@ -332,7 +332,7 @@ impl StepContext<'_, Raft> {
             return;
         }
         leader.transferee = Some(to);
-        let timeout = self.config.0.fixed_timeout(MIN_ELECTION_PERCENT);
+        let timeout = self.config.settings.fixed_timeout(MIN_ELECTION_PERCENT);
         self.out.set_timer(Timer::LeadershipTransfer, timeout);
         self.send_append(to, AppendReason::Heartbeat);
         self.maybe_send_timeout_now();

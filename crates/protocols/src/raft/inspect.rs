@@ -35,7 +35,7 @@ pub(super) const REPLICATE: usize = 2;
 
 impl Inspect for Raft {
     fn info(&self) -> ProtocolInfo {
-        let config = &self.0;
+        let config = &self.settings;
         let quorum = majority(config.voters);
         ProtocolInfo {
             simplifications: &[
@@ -267,7 +267,7 @@ impl Inspect for Raft {
         _volatile: &Volatile,
         timer: &Timer,
     ) -> Option<Micros> {
-        (*timer == Timer::Election).then(|| self.0.max_election_timeout())
+        (*timer == Timer::Election).then(|| self.settings.max_election_timeout())
     }
 
     /// Offers leadership transfers and membership changes on the leader.
@@ -285,7 +285,7 @@ impl Inspect for Raft {
         }
         let members = durable.log.members();
         let voters = members.all_voters();
-        let non_members = NodeSet::all(self.0.nodes).difference(members.all_members());
+        let non_members = NodeSet::all(self.settings.nodes).difference(members.all_members());
         let mut commands = Vec::new();
         let mut offer = |nodes: NodeSet, command: fn(NodeId) -> AdminCommand| {
             commands.extend(nodes.iter().take(MAX_COMMANDS).map(command));
@@ -309,7 +309,7 @@ impl Leases for Raft {
         Some(Lease {
             holder: me,
             end: LeaseEnd::AtClock(self.lease_end(me, durable, volatile)?),
-            duration: self.0.lease_duration(),
+            duration: self.settings.lease_duration(),
         })
     }
 }

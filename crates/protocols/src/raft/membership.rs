@@ -212,7 +212,7 @@ impl StepContext<'_, Raft> {
         // Until it commits an entry of its own term, a leader cannot rule out an uncommitted change
         // by an earlier leader. The dissertation originally omitted this rule.
         let has_committed_in_term = self.volatile.commit_index > leader.term_start;
-        if !has_committed_in_term && !self.config.0.defects.early_reconfig {
+        if !has_committed_in_term && !self.config.settings.defects.early_reconfig {
             return;
         }
         let Some(target) = leader.target_members.as_deref().copied() else {
@@ -231,7 +231,7 @@ impl StepContext<'_, Raft> {
         if let Some(next) = members.next_step_toward(
             &target,
             ready_learners,
-            self.config.0.reconfig_mode,
+            self.config.settings.reconfig_mode,
             self.me,
         ) {
             self.propose_membership(next);

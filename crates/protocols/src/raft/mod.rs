@@ -71,19 +71,26 @@ use log::{Entry, Log, LogPosition, Snapshot};
 use membership::Membership;
 pub use state::{Durable, FollowerProgress, Leader, PendingRead, Role, Volatile, VoteTally};
 
-/// The Raft protocol, and the terms in the log that each node starts with.
+/// The Raft protocol.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Raft(pub Config, Vec<Vec<u32>>);
+pub struct Raft {
+    pub settings: Config,
+    /// The terms in the log that each node starts with.
+    initial_logs: Vec<Vec<u32>>,
+}
 
 impl Raft {
     /// Creates a cluster whose logs are empty.
     pub fn new(config: Config) -> Raft {
-        Raft(config, Vec::new())
+        Raft {
+            settings: config,
+            initial_logs: Vec::new(),
+        }
     }
 
     /// Fills a node's log. All nodes start in the highest term of any log, without a vote.
     fn load_initial_log(&self, me: NodeId, durable: &mut Durable, out: &mut Outbox<Raft>) {
-        let Raft(_, logs) = self;
+        let logs = &self.initial_logs;
         durable.current_term = logs.iter().flatten().copied().max().unwrap_or(0);
         for (slot, &term) in (0..).zip(logs.get(me.index()).into_iter().flatten()) {
             let log_command = LogCommand {
@@ -182,11 +189,11 @@ impl Protocol for Raft {
     type Timer = Timer;
 
     fn size(&self) -> u8 {
-        self.0.nodes
+        self.settings.nodes
     }
 
     fn properties(&self) -> Vec<Property> {
-        let config = &self.0;
+        let config = &self.settings;
         // Stale reads and duplicated requests violate linearizability. Identical election timeouts
         // can prevent progress, and so can a leader that has no entry of its own term to commit.
         let is_linearizable = config.read_mode != ReadMode::Stale && config.sessions;
@@ -205,9 +212,12 @@ impl Protocol for Raft {
     fn capabilities(&self) -> Capabilities {
         Capabilities {
             // Only lease reads depend on clocks.
-            time_unit: (self.0.read_mode == ReadMode::Lease).then(|| self.0.lease_unit()),
-            tolerates_partial_partitions: self.0.pre_vote && self.0.check_quorum,
-            attempt: Some(Attempt::one_round_trip(self.0.min_election_timeout())),
+            time_unit: (self.settings.read_mode == ReadMode::Lease)
+                .then(|| self.settings.lease_unit()),
+            tolerates_partial_partitions: self.settings.pre_vote && self.settings.check_quorum,
+            attempt: Some(Attempt::one_round_trip(
+                self.settings.min_election_timeout(),
+            )),
             ..Capabilities::default()
         }
     }
@@ -228,7 +238,7 @@ impl Protocol for Raft {
         Durable {
             current_term: 0,
             voted_for: None,
-            log: Log::new(self.0.sessions, Membership::initial(&self.0)),
+            log: Log::new(self.settings.sessions, Membership::initial(&self.settings)),
         }
     }
 
@@ -242,20 +252,20 @@ impl Protocol for Raft {
         if !is_restart {
             self.load_initial_log(me, durable, out);
         }
-        if is_restart && self.0.defects.forget_vote {
+        if is_restart && self.settings.defects.forget_vote {
             durable.voted_for = None;
         }
         // The node may have acknowledged a heartbeat just before crashing. The leader's lease then
         // relies on this node refusing to vote for a while, even after the restart.
-        let has_recent_leader = is_restart && self.0.has_leader_stickiness();
+        let has_recent_leader = is_restart && self.settings.has_leader_stickiness();
         if has_recent_leader {
             out.set_timer(
                 Timer::LeaderContact,
-                self.0.fixed_timeout(MIN_ELECTION_PERCENT),
+                self.settings.fixed_timeout(MIN_ELECTION_PERCENT),
             );
         }
         if durable.log.can_campaign(me, durable.log.snapshot().end) {
-            out.set_timer(Timer::Election, self.0.election_timeout(me));
+            out.set_timer(Timer::Election, self.settings.election_timeout(me));
         }
         Volatile {
             role: Role::Follower,
@@ -289,11 +299,11 @@ impl Protocol for Raft {
     }
 
     fn initial_voters(&self) -> NodeSet {
-        Membership::initial(&self.0).voters
+        Membership::initial(&self.settings).voters
     }
 
     fn can_serve(&self, group: NodeSet) -> bool {
-        Membership::initial(&self.0).is_quorum(group)
+        Membership::initial(&self.settings).is_quorum(group)
     }
 
     fn is_quorum_at(&self, _: NodeId, durable: &Durable, group: NodeSet, _: Command) -> bool {
@@ -385,7 +395,8 @@ impl StepContext<'_, Raft> {
     }
 
     fn on_request(&mut self, id: RequestId, command: Command) {
-        if let (Command::Read { key }, ReadMode::Stale) = (command, self.config.0.read_mode) {
+        if let (Command::Read { key }, ReadMode::Stale) = (command, self.config.settings.read_mode)
+        {
             return self.respond_to_read(id, key);
         }
         if let Some(response) = self.volatile.state_machine.cached_response(id) {
@@ -397,7 +408,7 @@ impl StepContext<'_, Raft> {
         if !self.may_serve_requests() {
             return self.redirect_to_leader(id);
         }
-        match (command, self.config.0.read_mode) {
+        match (command, self.config.settings.read_mode) {
             (Command::Read { key }, ReadMode::ReadIndex | ReadMode::Lease) => self.read(id, key),
             _ => self.propose(id, command),
         }

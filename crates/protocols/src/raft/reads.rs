@@ -63,7 +63,7 @@ impl Raft {
         let Role::Leader(leader) = &volatile.role else {
             return None;
         };
-        if self.0.read_mode != ReadMode::Lease
+        if self.settings.read_mode != ReadMode::Lease
             || leader.lease_revoked
             || !volatile.has_committed_in_term()
         {
@@ -73,7 +73,7 @@ impl Raft {
         let confirmed = |round| members.is_quorum(leader.acked_by(round, me));
         let mut rounds = leader.round_times.iter().rev();
         let (_, sent_at) = rounds.find(|(round, _)| confirmed(*round))?;
-        Some(sent_at.saturating_add(self.0.lease_duration()))
+        Some(sent_at.saturating_add(self.settings.lease_duration()))
     }
 }
 

@@ -30,7 +30,7 @@ impl StepContext<'_, Raft> {
             unreachable!("only a leader proposes")
         };
         let uncommitted = self.durable.log.end() - self.volatile.commit_index;
-        if leader.transferee.is_some() || uncommitted >= self.config.0.max_uncommitted {
+        if leader.transferee.is_some() || uncommitted >= self.config.settings.max_uncommitted {
             return self.out.respond(id, Response::Busy);
         }
         // A retry of a pending request is answered when the original is committed.
@@ -94,7 +94,7 @@ impl StepContext<'_, Raft> {
         let Role::Leader(leader) = &mut self.volatile.role else {
             return;
         };
-        if self.config.0.read_mode == ReadMode::Lease {
+        if self.config.settings.read_mode == ReadMode::Lease {
             leader.begin_round(self.clock);
         }
         for to in self
@@ -107,7 +107,7 @@ impl StepContext<'_, Raft> {
         {
             self.send_append(to, AppendReason::Heartbeat);
         }
-        let interval = self.config.0.fixed_timeout(HEARTBEAT_PERCENT);
+        let interval = self.config.settings.fixed_timeout(HEARTBEAT_PERCENT);
         self.out.set_timer(Timer::Heartbeat, interval);
     }
 
@@ -122,7 +122,7 @@ impl StepContext<'_, Raft> {
         let round = leader.round;
         let progress = &mut leader.progress[to.index()];
         let sent_end = progress.next_index;
-        let mut max_entries = self.config.0.batch_size as usize;
+        let mut max_entries = self.config.settings.batch_size as usize;
         if reason == AppendReason::Heartbeat
             && progress.is_replicating
             && progress.match_index < progress.next_index

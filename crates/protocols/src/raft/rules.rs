@@ -151,7 +151,7 @@ impl StepContext<'_, Raft> {
             index: self.durable.log.end(),
         };
         check!(self.out, LOG_UP_TO_DATE, candidate_last >= own_last,
-            disabled: self.config.0.defects.no_log_check,
+            disabled: self.config.settings.defects.no_log_check,
             state { "lastLogTerm" => own_last.term, "lastLogIndex" => own_last.index },
             message { "lastLogTerm" => candidate_last.term, "lastLogIndex" => candidate_last.index },
         )
@@ -170,7 +170,7 @@ impl StepContext<'_, Raft> {
     pub(super) fn is_vote_term_current(&mut self, term: u32) -> bool {
         let current_term = self.durable.current_term;
         check!(self.out, VOTE_TERM_CURRENT, term == current_term,
-            disabled: self.config.0.defects.count_old_term_votes,
+            disabled: self.config.settings.defects.count_old_term_votes,
             state { "currentTerm" => current_term },
             message { "term" => term },
         )
@@ -212,7 +212,7 @@ impl StepContext<'_, Raft> {
             );
         }
         check!(self.out, PREV_LOG_MATCHES, own_term == Some(prev.term),
-            disabled: self.config.0.defects.no_prev_log_check,
+            disabled: self.config.settings.defects.no_prev_log_check,
             state { "lastLogIndex" => log.end(), "log[prevLogIndex].term" => own_term },
             message { "prevLogIndex" => prev.index, "prevLogTerm" => prev.term },
         )
@@ -231,7 +231,7 @@ impl StepContext<'_, Raft> {
         let shown_from = first_slot.saturating_sub(1).max(log.snapshot().end);
         let shown = log.entries_from(shown_from).take(entries.len() + 2);
         check!(self.out, ENTRY_CONFLICTS, conflict.is_some(),
-            disabled: self.config.0.defects.always_truncate,
+            disabled: self.config.settings.defects.always_truncate,
             state {
                 "log[]" => entry_items(shown_from + 1, shown, term_label),
                 "lastLogIndex" => log.end(),
@@ -265,7 +265,7 @@ impl StepContext<'_, Raft> {
     pub(super) fn ack_covers_log(&mut self, match_index: Slot) -> bool {
         let last_index = self.durable.log.end();
         check!(self.out, ACK_COVERS_LOG, match_index >= last_index,
-            disabled: self.config.0.defects.match_index_from_log_length,
+            disabled: self.config.settings.defects.match_index_from_log_length,
             state { "lastLogIndex" => last_index },
             message { "matchIndex" => match_index },
         )
@@ -286,7 +286,7 @@ impl StepContext<'_, Raft> {
         let current_term = self.durable.current_term;
         let entry_term = self.durable.log.term_before(index);
         check!(self.out, ENTRY_FROM_CURRENT_TERM, entry_term == Some(current_term),
-            disabled: self.config.0.defects.commit_old_terms,
+            disabled: self.config.settings.defects.commit_old_terms,
             state { "log[index].term" => entry_term, "currentTerm" => current_term },
         )
     }

@@ -12,7 +12,7 @@ impl LocateWrites for Raft {
     }
 
     fn deduplication(&self) -> Deduplication {
-        Deduplication::with_sessions(self.0.sessions)
+        Deduplication::with_sessions(self.settings.sessions)
     }
 
     fn find_in_message(&self, message: &Message, write: LogCommand) -> Option<WriteForm> {

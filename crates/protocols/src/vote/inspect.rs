@@ -104,8 +104,8 @@ fn build(reader: &mut ParamReader<'_>) -> Result<DynProtocol, ParamError> {
         ),
     };
     Ok(match mode {
-        Mode::Coordinator => DynProtocol::new(CoordinatorVote(config)),
-        Mode::AllToAll | Mode::Leaderless => DynProtocol::new(LeaderlessVote(config)),
+        Mode::Coordinator => DynProtocol::new(CoordinatorVote { settings: config }),
+        Mode::AllToAll | Mode::Leaderless => DynProtocol::new(LeaderlessVote { settings: config }),
     })
 }
 

@@ -21,7 +21,7 @@ fn node(me: u8) -> TestNode<CoordinatorVote> {
         give_up_timeout: None,
         limits: LogLimits::default(),
     };
-    TestNode::new(me, CoordinatorVote(config))
+    TestNode::new(me, CoordinatorVote { settings: config })
 }
 
 impl TestNode<CoordinatorVote> {

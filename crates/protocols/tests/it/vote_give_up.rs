@@ -183,7 +183,7 @@ fn leaderless(defects: Defects) -> LeaderlessVote {
         give_up_timeout: Some(Micros::from_millis(1_000)),
         limits: LogLimits::default(),
     };
-    LeaderlessVote(config)
+    LeaderlessVote { settings: config }
 }
 
 fn forget_on_restart() -> Defects {
@@ -281,11 +281,13 @@ fn two_writes_and_a_read(second_proposer: NodeId) -> Scenario {
 }
 
 fn with_coordinator(vote: LeaderlessVote) -> CoordinatorVote {
-    CoordinatorVote(Config {
-        mode: Mode::Coordinator,
-        give_up_timeout: None,
-        ..vote.0
-    })
+    CoordinatorVote {
+        settings: Config {
+            mode: Mode::Coordinator,
+            give_up_timeout: None,
+            ..vote.settings
+        },
+    }
 }
 
 fn is_linearizable(protocol: impl Protocol, budgets: Budgets, depth: u32) -> bool {

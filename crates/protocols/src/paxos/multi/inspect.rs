@@ -43,7 +43,7 @@ impl Inspect for MultiPaxos {
             supports_swap: true,
             supports_append: true,
             commit_mark: Some(key!("paxos.chosen_up_to")),
-            ..self.0.info(self, key!("paxos.description.multi"))
+            ..self.settings.info(self, key!("paxos.description.multi"))
         }
     }
 
@@ -171,13 +171,13 @@ impl Inspect for MultiPaxos {
         _volatile: &Volatile,
         timer: &Timer,
     ) -> Option<Micros> {
-        (*timer == Timer::Election).then(|| self.0.scaled_timeout(MAX_ELECTION_PERCENT))
+        (*timer == Timer::Election).then(|| self.settings.scaled_timeout(MAX_ELECTION_PERCENT))
     }
 }
 
 impl Acceptors for MultiPaxos {
     fn is_chosen_by(&self, acceptors: NodeSet) -> bool {
-        self.0.is_phase2_quorum(acceptors)
+        self.settings.is_phase2_quorum(acceptors)
     }
 
     fn acceptor_state(&self, durable: &Durable) -> AcceptorState {

@@ -38,7 +38,9 @@ use crate::common::slots::{Entry, SlotLog, Snapshot};
 
 /// The Multi-Paxos protocol.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct MultiPaxos(pub Config);
+pub struct MultiPaxos {
+    pub settings: Config,
+}
 
 /// The state that survives a restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -132,19 +134,19 @@ impl Protocol for MultiPaxos {
     type Timer = Timer;
 
     fn size(&self) -> u8 {
-        self.0.nodes()
+        self.settings.nodes()
     }
 
     fn properties(&self) -> Vec<Property> {
-        let mut properties = self.0.properties();
-        properties.push(PropertyId::ReplicasConverge.guaranteed_if(self.0.back_off));
+        let mut properties = self.settings.properties();
+        properties.push(PropertyId::ReplicasConverge.guaranteed_if(self.settings.back_off));
         properties
     }
 
     fn capabilities(&self) -> Capabilities {
         Capabilities {
             attempt: Some(Attempt::one_round_trip(
-                self.0.scaled_timeout(super::MIN_ELECTION_PERCENT),
+                self.settings.scaled_timeout(super::MIN_ELECTION_PERCENT),
             )),
             ..Capabilities::default()
         }
@@ -166,7 +168,7 @@ impl Protocol for MultiPaxos {
         Durable {
             max_round: 0,
             promised: Ballot::NONE,
-            log: SlotLog::new(self.0.limits),
+            log: SlotLog::new(self.settings.limits),
         }
     }
 
@@ -179,7 +181,7 @@ impl Protocol for MultiPaxos {
         is_restart: bool,
         out: &mut Outbox<Self>,
     ) -> Volatile {
-        if is_restart && self.0.defects.forget_promise {
+        if is_restart && self.settings.defects.forget_promise {
             durable.promised = Ballot::NONE;
             durable.log.forget_undecided();
         }
@@ -216,11 +218,11 @@ impl Protocol for MultiPaxos {
 
     fn quorum_disjoint_from(&self, holders: NodeSet) -> Option<NodeSet> {
         let rest = NodeSet::all(self.size()).difference(holders);
-        self.0.is_phase1_quorum(rest).then_some(rest)
+        self.settings.is_phase1_quorum(rest).then_some(rest)
     }
 
     fn can_serve(&self, group: NodeSet) -> bool {
-        self.0.is_phase1_quorum(group) && self.0.is_phase2_quorum(group)
+        self.settings.is_phase1_quorum(group) && self.settings.is_phase2_quorum(group)
     }
 
     fn local_value(&self, durable: &Durable, _: &Volatile, key: Key) -> Option<u32> {

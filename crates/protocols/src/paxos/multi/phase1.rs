@@ -42,7 +42,8 @@ impl StepContext<'_, MultiPaxos> {
         self.out.cancel_timer(Timer::Heartbeat);
         self.out.cancel_timer(Timer::Retransmit);
         let message = Message::Prepare { ballot, from_slot };
-        self.out.broadcast(self.me, self.config.0.nodes(), &message);
+        self.out
+            .broadcast(self.me, self.config.settings.nodes(), &message);
         self.reset_election_timer();
         self.maybe_become_leader();
     }
@@ -67,7 +68,7 @@ impl StepContext<'_, MultiPaxos> {
             entries: log.entries_from(from_slot).collect(),
         };
         self.out.send(from, message);
-        if is_new_promise && was_proposer && !self.config.0.back_off {
+        if is_new_promise && was_proposer && !self.config.settings.back_off {
             self.prepare();
         }
     }
@@ -118,7 +119,7 @@ impl StepContext<'_, MultiPaxos> {
         else {
             return;
         };
-        if !rules::has_promise_quorum(self.out, &self.config.0, *promised_by) {
+        if !rules::has_promise_quorum(self.out, &self.config.settings, *promised_by) {
             return self.report_promises(TallyOutcome::Open);
         }
         let ballot = *ballot;
@@ -134,7 +135,7 @@ impl StepContext<'_, MultiPaxos> {
         let term = ballot.round;
         self.out.emit(ProtocolEvent::BecameLeader { term });
         self.send_heartbeat();
-        if rules::are_slots_free(self.out, &self.config.0, reported.range(applied..)) {
+        if rules::are_slots_free(self.out, &self.config.settings, reported.range(applied..)) {
             return;
         }
         // Propose again every value that may have been chosen, and fill gaps with no-ops.
@@ -161,7 +162,7 @@ impl StepContext<'_, MultiPaxos> {
             ..
         } = *self.volatile
         {
-            let config = &self.config.0;
+            let config = &self.config.settings;
             let votes = (promised_by, rejected_by);
             self.out
                 .report_tally(|| config.promise_tally(ballot, None, votes, outcome));
@@ -191,8 +192,8 @@ impl StepContext<'_, MultiPaxos> {
                 ..
             } if *ballot == reply_ballot => {
                 rejected_by.insert(from);
-                let remaining = NodeSet::all(self.config.0.nodes()).difference(*rejected_by);
-                !self.config.0.is_phase1_quorum(remaining)
+                let remaining = NodeSet::all(self.config.settings.nodes()).difference(*rejected_by);
+                !self.config.settings.is_phase1_quorum(remaining)
             }
             Volatile::Leader { ballot, .. } => *ballot == reply_ballot,
             _ => false,
@@ -201,7 +202,7 @@ impl StepContext<'_, MultiPaxos> {
         if !is_preempted {
             return;
         }
-        if self.config.0.back_off {
+        if self.config.settings.back_off {
             self.become_follower();
         } else {
             self.prepare();
@@ -232,7 +233,7 @@ impl StepContext<'_, MultiPaxos> {
     /// Restarts the election timer. With backoff, the timeout is randomized to avoid simultaneous
     /// candidates.
     pub(super) fn reset_election_timer(&mut self) {
-        let config = &self.config.0;
+        let config = &self.config.settings;
         let shortest = config.scaled_timeout(MIN_ELECTION_PERCENT);
         let timeout = if config.back_off {
             TimerDuration::Uniform(shortest, config.scaled_timeout(MAX_ELECTION_PERCENT))

@@ -84,7 +84,8 @@ impl StepContext<'_, MultiPaxos> {
             slot,
             log_command,
         };
-        self.out.broadcast(self.me, self.config.0.nodes(), &message);
+        self.out
+            .broadcast(self.me, self.config.settings.nodes(), &message);
         if is_oldest {
             self.restart_retransmit_timer();
         }
@@ -148,7 +149,7 @@ impl StepContext<'_, MultiPaxos> {
         let ballot = *ballot;
         let proposal = proposals.get_mut(&slot).expect("the slot is in phase 2");
         proposal.accepted_by.insert(acceptor);
-        let config = &self.config.0;
+        let config = &self.config.settings;
         let has_quorum = rules::has_accept_quorum(self.out, config, proposal.accepted_by);
         self.out.report_tally(|| {
             let value = (ballot, proposal.log_command);
@@ -167,7 +168,8 @@ impl StepContext<'_, MultiPaxos> {
         }
         self.durable.log.commit(slot, self.out);
         let message = Message::Chosen { ballot, slot };
-        self.out.broadcast(self.me, self.config.0.nodes(), &message);
+        self.out
+            .broadcast(self.me, self.config.settings.nodes(), &message);
         self.apply();
     }
 
@@ -198,7 +200,8 @@ impl StepContext<'_, MultiPaxos> {
                 slot,
                 log_command: proposal.log_command,
             };
-            let pending = NodeSet::all(self.config.0.nodes()).difference(proposal.accepted_by);
+            let pending =
+                NodeSet::all(self.config.settings.nodes()).difference(proposal.accepted_by);
             for to in pending.without(self.me).iter() {
                 self.out.send(to, message.clone());
             }
@@ -209,7 +212,7 @@ impl StepContext<'_, MultiPaxos> {
     /// The timer runs for the oldest open proposal. If every proposal restarted it, a steady load
     /// would keep it from firing.
     fn restart_retransmit_timer(&mut self) {
-        let timeout = TimerDuration::Exactly(self.config.0.timeout);
+        let timeout = TimerDuration::Exactly(self.config.settings.timeout);
         self.out.set_timer(Timer::Retransmit, timeout);
     }
 
@@ -247,8 +250,9 @@ impl StepContext<'_, MultiPaxos> {
                 applied_end,
             };
             self.out
-                .broadcast(self.me, self.config.0.nodes(), &heartbeat);
-            let interval = TimerDuration::Exactly(self.config.0.scaled_timeout(HEARTBEAT_PERCENT));
+                .broadcast(self.me, self.config.settings.nodes(), &heartbeat);
+            let interval =
+                TimerDuration::Exactly(self.config.settings.scaled_timeout(HEARTBEAT_PERCENT));
             self.out.set_timer(Timer::Heartbeat, interval);
         }
     }

@@ -11,16 +11,24 @@ use crate::paxos::{Ballot, Config, acceptance};
 impl SinglePaxos {
     /// Creates a cluster that has promised and accepted nothing.
     pub fn new(config: Config) -> SinglePaxos {
-        SinglePaxos(config, Vec::new())
+        SinglePaxos {
+            settings: config,
+            initial_acceptors: Vec::new(),
+        }
     }
 
     pub(crate) fn with_acceptors(config: Config, mut acceptors: Vec<Acceptor>) -> SinglePaxos {
         acceptors.truncate(config.nodes().into());
-        SinglePaxos(config, acceptors)
+        SinglePaxos {
+            settings: config,
+            initial_acceptors: acceptors,
+        }
     }
 
     pub(super) fn has_initial_values(&self) -> bool {
-        self.1.iter().any(|acceptor| acceptor.accepted.is_some())
+        self.initial_acceptors
+            .iter()
+            .any(|acceptor| acceptor.accepted.is_some())
     }
 
     /// Proposal numbers become rounds of the first node. Every node has seen the highest of them,
@@ -31,7 +39,7 @@ impl SinglePaxos {
         instance: &mut Instance,
         out: &mut Outbox<Self>,
     ) {
-        let SinglePaxos(_, acceptors) = self;
+        let acceptors = &self.initial_acceptors;
         let promises = acceptors.iter().map(|acceptor| acceptor.promised);
         instance.max_round = promises.max().unwrap_or(0);
         let acceptor = acceptors.get(me.index()).copied().unwrap_or_default();

@@ -39,7 +39,7 @@ impl Inspect for SinglePaxos {
             leader_name: key!("role.proposer"),
             refusal_reason: Some(key!("status.refusal.already_chosen")),
             has_write_once_keys: true,
-            ..self.0.info(self, key!("paxos.description.single"))
+            ..self.settings.info(self, key!("paxos.description.single"))
         }
     }
 
@@ -159,7 +159,7 @@ impl Inspect for SinglePaxos {
 
 impl Acceptors for SinglePaxos {
     fn is_chosen_by(&self, acceptors: NodeSet) -> bool {
-        self.0.is_phase2_quorum(acceptors)
+        self.settings.is_phase2_quorum(acceptors)
     }
 
     fn acceptor_state(&self, durable: &Durable) -> AcceptorState {

@@ -34,9 +34,13 @@ use quorate_protocol_api::{
 
 use super::{AcceptedValue, Ballot, Config, rules};
 
-/// The single-decree Paxos protocol, and the state that each acceptor starts in.
+/// The single-decree Paxos protocol.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct SinglePaxos(pub Config, Vec<Acceptor>);
+pub struct SinglePaxos {
+    pub settings: Config,
+    /// The state that each acceptor starts in.
+    initial_acceptors: Vec<Acceptor>,
+}
 
 /// The state that survives a restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -140,11 +144,11 @@ impl Protocol for SinglePaxos {
     type Timer = Timer;
 
     fn size(&self) -> u8 {
-        self.0.nodes()
+        self.settings.nodes()
     }
 
     fn properties(&self) -> Vec<Property> {
-        let mut properties = self.0.properties();
+        let mut properties = self.settings.properties();
         // A read could return a value that no client of this run has written.
         if self.has_initial_values() {
             properties.retain(|property| property.id != PropertyId::Linearizable);
@@ -198,7 +202,7 @@ impl Protocol for SinglePaxos {
         if !is_restart {
             self.load_initial_state(me, &mut durable.instances[0], out);
         }
-        if is_restart && self.0.defects.forget_promise {
+        if is_restart && self.settings.defects.forget_promise {
             for instance in &mut durable.instances {
                 instance.promised = Ballot::NONE;
                 instance.accepted = None;
@@ -219,7 +223,7 @@ impl Protocol for SinglePaxos {
 
     /// Spreads clients over the nodes, so that concurrent clients produce competing proposers.
     fn default_node(&self, client: ClientId) -> NodeId {
-        NodeId(client.0 % self.0.nodes())
+        NodeId(client.0 % self.settings.nodes())
     }
 
     /// Uses the key as the slot.
@@ -235,11 +239,11 @@ impl Protocol for SinglePaxos {
 
     fn quorum_disjoint_from(&self, holders: NodeSet) -> Option<NodeSet> {
         let rest = NodeSet::all(self.size()).difference(holders);
-        self.0.is_phase1_quorum(rest).then_some(rest)
+        self.settings.is_phase1_quorum(rest).then_some(rest)
     }
 
     fn can_serve(&self, group: NodeSet) -> bool {
-        self.0.is_phase1_quorum(group) && self.0.is_phase2_quorum(group)
+        self.settings.is_phase1_quorum(group) && self.settings.is_phase2_quorum(group)
     }
 
     fn local_value(&self, durable: &Durable, _: &Volatile, key: Key) -> Option<u32> {
@@ -323,11 +327,11 @@ impl StepContext<'_, SinglePaxos> {
             },
             ProposerPhase::BackOff => return,
         };
-        let others = NodeSet::all(self.config.0.nodes()).without(self.me);
+        let others = NodeSet::all(self.config.settings.nodes()).without(self.me);
         for to in others.difference(proposal.acks).iter() {
             self.out.send(to, message.clone());
         }
-        let timeout = TimerDuration::Exactly(self.config.0.timeout);
+        let timeout = TimerDuration::Exactly(self.config.settings.timeout);
         self.out.set_timer(Timer(key), timeout);
     }
 
@@ -346,7 +350,7 @@ impl StepContext<'_, SinglePaxos> {
     /// Reports the replies to the current phase of the proposal for `key`.
     fn report_replies(&mut self, key: Key, outcome: TallyOutcome) {
         self.out.report_tallies(|| {
-            let config = &self.config.0;
+            let config = &self.config.settings;
             let proposal = self.volatile.proposals.get(&key)?;
             let ballot = proposal.ballot;
             let slot = key.0.into();

@@ -56,7 +56,9 @@ impl StepContext<'_, SinglePaxos> {
         // With backoff, a proposer continues as long as its own ballot can succeed. Without
         // backoff, it immediately preempts its rival.
         let proposal = self.volatile.proposals.get(&key);
-        if !self.config.0.back_off && proposal.is_some_and(|proposal| proposal.ballot < ballot) {
+        if !self.config.settings.back_off
+            && proposal.is_some_and(|proposal| proposal.ballot < ballot)
+        {
             self.prepare(key);
         }
     }
@@ -101,7 +103,7 @@ impl StepContext<'_, SinglePaxos> {
         let ProposerPhase::Prepare { highest_accepted } = proposal.phase else {
             return;
         };
-        let config = &self.config.0;
+        let config = &self.config.settings;
         if !rules::has_promise_quorum(self.out, config, proposal.acks) {
             return self.report_replies(key, TallyOutcome::Open);
         }

@@ -78,11 +78,12 @@ impl StepContext<'_, SinglePaxos> {
         let proposal = self.volatile.proposals.get_mut(&key);
         let proposal = proposal.expect("the key has an active proposal");
         proposal.acks.insert(acceptor);
-        let has_quorum = rules::has_accept_quorum(self.out, &self.config.0, proposal.acks);
+        let has_quorum = rules::has_accept_quorum(self.out, &self.config.settings, proposal.acks);
         self.report_replies(key, TallyOutcome::Committed.when(has_quorum));
         if has_quorum {
             let message = Message::Chosen { key, log_command };
-            self.out.broadcast(self.me, self.config.0.nodes(), &message);
+            self.out
+                .broadcast(self.me, self.config.settings.nodes(), &message);
             self.learn(key, log_command);
         }
     }
@@ -151,10 +152,10 @@ impl StepContext<'_, SinglePaxos> {
         proposal.rejections.insert(from);
         let phase = proposal.phase;
         let rejections = proposal.rejections;
-        let remaining = NodeSet::all(self.config.0.nodes()).difference(rejections);
+        let remaining = NodeSet::all(self.config.settings.nodes()).difference(rejections);
         let is_preempted = match phase {
-            ProposerPhase::Prepare { .. } => !self.config.0.is_phase1_quorum(remaining),
-            ProposerPhase::Accept { .. } => !self.config.0.is_phase2_quorum(remaining),
+            ProposerPhase::Prepare { .. } => !self.config.settings.is_phase1_quorum(remaining),
+            ProposerPhase::Accept { .. } => !self.config.settings.is_phase2_quorum(remaining),
             ProposerPhase::BackOff => false,
         };
         self.report_replies(key, TallyOutcome::Rejected.when(is_preempted));
@@ -167,7 +168,7 @@ impl StepContext<'_, SinglePaxos> {
     /// that lets a rival finish.
     pub(super) fn retry(&mut self, key: Key) {
         self.report_replies(key, TallyOutcome::Abandoned);
-        if !self.config.0.back_off {
+        if !self.config.settings.back_off {
             return self.prepare(key);
         }
         let proposal = self.volatile.proposals.get_mut(&key);
@@ -175,10 +176,10 @@ impl StepContext<'_, SinglePaxos> {
         proposal.phase = ProposerPhase::BackOff;
         let max_backoff = self
             .config
-            .0
+            .settings
             .scaled_timeout(BASE_BACKOFF_PERCENT << proposal.attempts.min(MAX_BACKOFF_EXPONENT));
         let backoff = TimerDuration::Uniform(
-            self.config.0.scaled_timeout(MIN_BACKOFF_PERCENT),
+            self.config.settings.scaled_timeout(MIN_BACKOFF_PERCENT),
             max_backoff,
         );
         self.out.set_timer(Timer(key), backoff);

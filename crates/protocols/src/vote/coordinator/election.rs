@@ -32,7 +32,7 @@ impl StepContext<'_, CoordinatorVote> {
     fn reset_election_timer(&mut self) {
         let timeout = self
             .config
-            .0
+            .settings
             .random_timeout(MIN_ELECTION_PERCENT, MAX_ELECTION_PERCENT);
         self.out.set_timer(Timer::Election, timeout);
     }
@@ -62,7 +62,7 @@ impl StepContext<'_, CoordinatorVote> {
     }
 
     pub(super) fn on_election_timeout(&mut self) {
-        if self.config.0.defects.trust_coordinator_claims {
+        if self.config.settings.defects.trust_coordinator_claims {
             return self.query_for_coordinator();
         }
         self.begin_term();
@@ -74,7 +74,8 @@ impl StepContext<'_, CoordinatorVote> {
             reported: self.durable.log.entries_from(from_slot).collect(),
         };
         let request = Message::RequestVote { term, from_slot };
-        self.out.broadcast(self.me, self.config.0.nodes, &request);
+        self.out
+            .broadcast(self.me, self.config.settings.nodes, &request);
         self.reset_election_timer();
         self.maybe_become_coordinator();
     }
@@ -151,7 +152,7 @@ impl StepContext<'_, CoordinatorVote> {
         else {
             return;
         };
-        if !rules::has_election_quorum(self.out, &self.config.0, *votes_granted) {
+        if !rules::has_election_quorum(self.out, &self.config.settings, *votes_granted) {
             return self.report_election(TallyOutcome::Open);
         }
         let mut reported = std::mem::take(reported);
@@ -197,10 +198,11 @@ impl StepContext<'_, CoordinatorVote> {
         let claims = NodeSet::EMPTY;
         *self.volatile = Volatile::FindingCoordinator { claims };
         let query = Message::CoordinatorQuery;
-        self.out.broadcast(self.me, self.config.0.nodes, &query);
+        self.out
+            .broadcast(self.me, self.config.settings.nodes, &query);
         self.out.set_timer(
             Timer::CoordinatorQuery,
-            self.config.0.fixed_timeout(RETRANSMIT_PERCENT),
+            self.config.settings.fixed_timeout(RETRANSMIT_PERCENT),
         );
     }
 

@@ -18,7 +18,7 @@ use crate::vote::inspect::{COLLECT, COMMIT, shared_info, tally_title, voter_repo
 
 impl Inspect for CoordinatorVote {
     fn info(&self) -> ProtocolInfo {
-        shared_info(self, &self.0)
+        shared_info(self, &self.settings)
     }
 
     fn describe_node(&self, _: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport {
@@ -116,7 +116,7 @@ impl Inspect for CoordinatorVote {
     }
 
     fn tally_title(&self, tally: &Tally) -> LocalizedMsg {
-        tally_title(&self.0, tally)
+        tally_title(&self.settings, tally)
     }
 
     fn timer_label(&self, timer: &Timer) -> LocalizedMsg {
@@ -139,6 +139,6 @@ impl Inspect for CoordinatorVote {
         _volatile: &Volatile,
         timer: &Timer,
     ) -> Option<Micros> {
-        (*timer == Timer::Election).then(|| self.0.scaled_timeout(MAX_ELECTION_PERCENT))
+        (*timer == Timer::Election).then(|| self.settings.scaled_timeout(MAX_ELECTION_PERCENT))
     }
 }

@@ -42,7 +42,9 @@ use crate::common::slots::{Entry, SlotLog, Snapshot};
 
 /// The coordinator voting protocol.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct CoordinatorVote(pub Config);
+pub struct CoordinatorVote {
+    pub settings: Config,
+}
 
 /// The state that survives a restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -164,17 +166,17 @@ impl Protocol for CoordinatorVote {
     type Timer = Timer;
 
     fn size(&self) -> u8 {
-        self.0.nodes
+        self.settings.nodes
     }
 
     fn properties(&self) -> Vec<Property> {
-        super::properties(&self.0)
+        super::properties(&self.settings)
     }
 
     fn capabilities(&self) -> Capabilities {
         Capabilities {
             attempt: Some(Attempt::one_round_trip(
-                self.0.scaled_timeout(MIN_ELECTION_PERCENT),
+                self.settings.scaled_timeout(MIN_ELECTION_PERCENT),
             )),
             ..Capabilities::default()
         }
@@ -197,7 +199,7 @@ impl Protocol for CoordinatorVote {
         Durable {
             current_term: 1,
             voted_for: Some(NodeId(0)),
-            log: SlotLog::new(self.0.limits),
+            log: SlotLog::new(self.settings.limits),
             is_refusing: false,
         }
     }
@@ -209,19 +211,22 @@ impl Protocol for CoordinatorVote {
         is_restart: bool,
         out: &mut Outbox<Self>,
     ) -> Volatile {
-        if is_restart && self.0.defects.forget_on_restart {
+        if is_restart && self.settings.defects.forget_on_restart {
             let is_refusing = durable.is_refusing;
             *durable = self.initial_durable();
             durable.is_refusing = is_refusing;
         }
         if me == NodeId(0) && !is_restart {
-            out.set_timer(Timer::Heartbeat, self.0.fixed_timeout(HEARTBEAT_PERCENT));
+            out.set_timer(
+                Timer::Heartbeat,
+                self.settings.fixed_timeout(HEARTBEAT_PERCENT),
+            );
             let proposals = Vec::new();
             return Volatile::Coordinator { proposals };
         }
         out.set_timer(
             Timer::Election,
-            self.0
+            self.settings
                 .random_timeout(MIN_ELECTION_PERCENT, MAX_ELECTION_PERCENT),
         );
         let coordinator = (!is_restart).then_some(NodeId(0));
@@ -257,13 +262,17 @@ impl Protocol for CoordinatorVote {
 
     fn can_serve(&self, group: NodeSet) -> bool {
         // Electing a coordinator takes a majority, even if the commit threshold is lower.
-        group.len() >= self.0.quorum_size().max(majority(self.0.nodes))
+        group.len()
+            >= self
+                .settings
+                .quorum_size()
+                .max(majority(self.settings.nodes))
     }
 
     /// Any majority can elect a coordinator, whatever the commit threshold is.
     fn quorum_disjoint_from(&self, holders: NodeSet) -> Option<NodeSet> {
-        let rest = NodeSet::all(self.0.nodes).difference(holders);
-        (rest.len() >= majority(self.0.nodes)).then_some(rest)
+        let rest = NodeSet::all(self.settings.nodes).difference(holders);
+        (rest.len() >= majority(self.settings.nodes)).then_some(rest)
     }
 }
 

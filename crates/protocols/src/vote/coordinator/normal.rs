@@ -64,11 +64,12 @@ impl StepContext<'_, CoordinatorVote> {
             slot,
             log_command,
         };
-        self.out.broadcast(self.me, self.config.0.nodes, &message);
+        self.out
+            .broadcast(self.me, self.config.settings.nodes, &message);
         if is_oldest {
             self.restart_retransmit_timer();
         }
-        self.maybe_commit(slot, self.config.0.quorum_size());
+        self.maybe_commit(slot, self.config.settings.quorum_size());
     }
 
     pub(super) fn on_propose(
@@ -99,7 +100,7 @@ impl StepContext<'_, CoordinatorVote> {
             && rules::is_vote_term_current(self.out, term, self.durable.current_term)
         {
             proposal.voters.insert(from);
-            self.maybe_commit(slot, self.config.0.quorum_size());
+            self.maybe_commit(slot, self.config.settings.quorum_size());
         }
     }
 
@@ -111,7 +112,12 @@ impl StepContext<'_, CoordinatorVote> {
             return;
         };
         let proposal = proposals[index];
-        if !rules::has_commit_quorum(self.out, &self.config.0, proposal.voters, quorum_size) {
+        if !rules::has_commit_quorum(
+            self.out,
+            &self.config.settings,
+            proposal.voters,
+            quorum_size,
+        ) {
             return self.report_proposal(proposal, quorum_size, TallyOutcome::Open);
         }
         proposals.remove(index);
@@ -124,7 +130,8 @@ impl StepContext<'_, CoordinatorVote> {
         self.durable.log.commit(slot, self.out);
         let term = self.durable.current_term;
         let commit = Message::Commit { term, slot };
-        self.out.broadcast(self.me, self.config.0.nodes, &commit);
+        self.out
+            .broadcast(self.me, self.config.settings.nodes, &commit);
         self.apply();
     }
 
@@ -144,7 +151,7 @@ impl StepContext<'_, CoordinatorVote> {
     fn restart_retransmit_timer(&mut self) {
         self.out.set_timer(
             Timer::Retransmit,
-            self.config.0.fixed_timeout(RETRANSMIT_PERCENT),
+            self.config.settings.fixed_timeout(RETRANSMIT_PERCENT),
         );
     }
 
@@ -163,7 +170,7 @@ impl StepContext<'_, CoordinatorVote> {
             let log_command = entry
                 .expect("the coordinator votes before it proposes")
                 .log_command;
-            let missing = NodeSet::all(self.config.0.nodes).difference(voters.with(self.me));
+            let missing = NodeSet::all(self.config.settings.nodes).difference(voters.with(self.me));
             for to in missing.iter() {
                 self.out.send(
                     to,
@@ -180,7 +187,7 @@ impl StepContext<'_, CoordinatorVote> {
             let replies = proposal.voters.union(proposal.refused_by).len();
             self.maybe_commit(
                 proposal.slot,
-                self.config.0.quorum_size_after_timeout(replies),
+                self.config.settings.quorum_size_after_timeout(replies),
             );
         }
     }
@@ -198,10 +205,11 @@ impl StepContext<'_, CoordinatorVote> {
             term: self.durable.current_term,
             applied_end: self.durable.log.applied_end(),
         };
-        self.out.broadcast(self.me, self.config.0.nodes, &heartbeat);
+        self.out
+            .broadcast(self.me, self.config.settings.nodes, &heartbeat);
         self.out.set_timer(
             Timer::Heartbeat,
-            self.config.0.fixed_timeout(HEARTBEAT_PERCENT),
+            self.config.settings.fixed_timeout(HEARTBEAT_PERCENT),
         );
     }
 

@@ -36,7 +36,11 @@ impl StepContext<'_, CoordinatorVote> {
         {
             proposal.refused_by.insert(from);
             let proposal = *proposal;
-            self.report_proposal(proposal, self.config.0.quorum_size(), TallyOutcome::Open);
+            self.report_proposal(
+                proposal,
+                self.config.settings.quorum_size(),
+                TallyOutcome::Open,
+            );
         }
     }
 }

@@ -20,7 +20,7 @@ impl StepContext<'_, CoordinatorVote> {
         };
         self.out.report_tally(|| {
             let term = self.durable.current_term;
-            let voters = NodeSet::all(self.config.0.nodes);
+            let voters = NodeSet::all(self.config.settings.nodes);
             Tally {
                 subject: Subject::Election { term },
                 request: None,
@@ -59,7 +59,7 @@ impl StepContext<'_, CoordinatorVote> {
                 request: entry.log_command.request,
                 collector: self.me,
                 phase: COLLECT,
-                voters: NodeSet::all(self.config.0.nodes),
+                voters: NodeSet::all(self.config.settings.nodes),
                 yes,
                 no,
                 not_asked: NodeSet::EMPTY,

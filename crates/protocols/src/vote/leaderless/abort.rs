@@ -41,7 +41,8 @@ impl StepContext<'_, LeaderlessVote> {
             .merge_closed(&ClosedSlots::from([((key, self.me), below)]));
         let decisions = Box::new(self.durable.decisions());
         let abort = Message::Abort { command, decisions };
-        self.out.broadcast(self.me, self.config.0.nodes, &abort);
+        self.out
+            .broadcast(self.me, self.config.settings.nodes, &abort);
         self.schedule_sync();
     }
 

@@ -20,7 +20,7 @@ use super::{LeaderlessVote, Proposal, Timer};
 
 impl StepContext<'_, LeaderlessVote> {
     pub(super) fn start_give_up_timer(&mut self, id: RequestId) {
-        if let Some(timeout) = self.config.0.give_up_timeout {
+        if let Some(timeout) = self.config.settings.give_up_timeout {
             self.out
                 .set_timer(Timer::GiveUp(id), TimerDuration::Exactly(timeout));
         }
@@ -57,7 +57,12 @@ impl StepContext<'_, LeaderlessVote> {
         let Proposal {
             slot, log_command, ..
         } = self.volatile.proposals[index];
-        self.report_votes(slot, log_command, self.config.0.quorum_size(), outcome);
+        self.report_votes(
+            slot,
+            log_command,
+            self.config.settings.quorum_size(),
+            outcome,
+        );
         self.volatile.proposals.remove(index);
         self.durable.record_give_up(id);
         self.out.emit(ProtocolEvent::GaveUp { log_command });

@@ -16,7 +16,7 @@ use crate::vote::inspect::{
 
 impl Inspect for LeaderlessVote {
     fn info(&self) -> ProtocolInfo {
-        shared_info(self, &self.0)
+        shared_info(self, &self.settings)
     }
 
     fn undecided_vote(&self, vote_log: &Durable) -> Option<(LogCommand, LocalizedMsg)> {
@@ -117,7 +117,7 @@ impl Inspect for LeaderlessVote {
     }
 
     fn tally_title(&self, tally: &Tally) -> LocalizedMsg {
-        tally_title(&self.0, tally)
+        tally_title(&self.settings, tally)
     }
 
     fn timer_label(&self, timer: &Timer) -> LocalizedMsg {

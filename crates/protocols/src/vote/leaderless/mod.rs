@@ -57,7 +57,9 @@ const MAX_BACKOFF_EXPONENT: u8 = 3;
 
 /// The all-to-all and leaderless voting protocols.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct LeaderlessVote(pub Config);
+pub struct LeaderlessVote {
+    pub settings: Config,
+}
 
 /// The state that survives a restart: the node's votes and last proposals, the decisions it knows
 /// and the requests that it has given up on.
@@ -203,12 +205,12 @@ impl Volatile {
 impl LeaderlessVote {
     /// Returns whether votes are broadcast rather than sent to the proposer.
     pub(super) fn broadcasts_votes(&self) -> bool {
-        self.0.mode == Mode::AllToAll
+        self.settings.mode == Mode::AllToAll
     }
 
     /// Returns whether a proposer without a quorum eventually answers "failed".
     fn gives_up(&self) -> bool {
-        self.0.give_up_timeout.is_some()
+        self.settings.give_up_timeout.is_some()
     }
 
     /// Returns a node's reply to a query.
@@ -225,7 +227,7 @@ impl LeaderlessVote {
 
     /// Returns the time until the next retransmission, with exponential backoff.
     fn retransmit_delay(&self, retries: u8) -> TimerDuration {
-        self.0
+        self.settings
             .fixed_timeout(RETRANSMIT_PERCENT << retries.min(MAX_BACKOFF_EXPONENT))
     }
 
@@ -247,20 +249,20 @@ impl Protocol for LeaderlessVote {
     type Timer = Timer;
 
     fn size(&self) -> u8 {
-        self.0.nodes
+        self.settings.nodes
     }
 
     fn capabilities(&self) -> Capabilities {
         Capabilities {
             tolerates_partial_partitions: true,
             // A contested proposal moves to a new slot after the timeout. With `give_up_ms`, it ends anyway.
-            attempt: (!self.gives_up()).then(|| Attempt::one_round_trip(self.0.timeout)),
+            attempt: (!self.gives_up()).then(|| Attempt::one_round_trip(self.settings.timeout)),
             ..Capabilities::default()
         }
     }
 
     fn properties(&self) -> Vec<Property> {
-        super::properties(&self.0)
+        super::properties(&self.settings)
     }
 
     fn extensions(&self) -> Extensions<'_, Self> {
@@ -276,7 +278,7 @@ impl Protocol for LeaderlessVote {
     }
 
     fn initial_durable(&self) -> Durable {
-        VoteLog::new(self.0.limits)
+        VoteLog::new(self.settings.limits)
     }
 
     fn start(
@@ -286,16 +288,19 @@ impl Protocol for LeaderlessVote {
         is_restart: bool,
         out: &mut Outbox<Self>,
     ) -> Volatile {
-        if is_restart && self.0.defects.forget_on_restart {
+        if is_restart && self.settings.defects.forget_on_restart {
             let is_refusing = durable.is_refusing;
             *durable = self.initial_durable();
             durable.is_refusing = is_refusing;
         }
         if self.broadcasts_votes() {
-            out.broadcast(me, self.0.nodes, &Message::Join);
+            out.broadcast(me, self.settings.nodes, &Message::Join);
         }
-        if is_restart && self.0.nodes > 1 {
-            out.set_timer(Timer::Sync, self.0.fixed_timeout(RESTART_SYNC_PERCENT));
+        if is_restart && self.settings.nodes > 1 {
+            out.set_timer(
+                Timer::Sync,
+                self.settings.fixed_timeout(RESTART_SYNC_PERCENT),
+            );
         }
         let mut volatile = Volatile {
             proposals: Vec::new(),
@@ -332,7 +337,7 @@ impl Protocol for LeaderlessVote {
     }
 
     fn default_node(&self, client: ClientId) -> NodeId {
-        NodeId(client.0 % self.0.nodes)
+        NodeId(client.0 % self.settings.nodes)
     }
 
     fn is_retryable(&self, command: Command) -> bool {
@@ -348,7 +353,7 @@ impl Protocol for LeaderlessVote {
     }
 
     fn can_serve(&self, group: NodeSet) -> bool {
-        group.len() >= self.0.quorum_size()
+        group.len() >= self.settings.quorum_size()
     }
 }
 
@@ -367,7 +372,7 @@ impl StepContext<'_, LeaderlessVote> {
     fn on_request(&mut self, id: RequestId, command: Command) {
         match command {
             Command::Write { .. } => self.on_write(id, command),
-            Command::Read { key } if self.config.0.has_reads() => self.on_read(id, key),
+            Command::Read { key } if self.config.settings.has_reads() => self.on_read(id, key),
             _ => self.out.respond(id, Response::Failed),
         }
     }

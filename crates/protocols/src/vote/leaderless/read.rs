@@ -41,8 +41,8 @@ impl StepContext<'_, LeaderlessVote> {
         let id = read.id;
         let key = read.key;
         let replied = read.replies.nodes();
-        let mut targets = NodeSet::all(self.config.0.nodes).without(self.me);
-        if replied.len() < self.config.0.quorum_size() {
+        let mut targets = NodeSet::all(self.config.settings.nodes).without(self.me);
+        if replied.len() < self.config.settings.quorum_size() {
             targets = targets.difference(replied);
         }
         for to in targets.iter() {
@@ -64,7 +64,7 @@ impl StepContext<'_, LeaderlessVote> {
         };
         let replies = &mut self.volatile.reads[index].replies;
         replies.0.insert(from, report);
-        let has_quorum = rules::has_read_quorum(self.out, &self.config.0, replies.nodes());
+        let has_quorum = rules::has_read_quorum(self.out, &self.config.settings, replies.nodes());
         let is_certain = rules::is_no_write_in_doubt(self.out, replies.write_in_doubt(self.config));
         if has_quorum && is_certain {
             let value = replies.newest().map(|newest| newest.value);

@@ -33,7 +33,8 @@ impl StepContext<'_, LeaderlessVote> {
         self.store_vote(self.me, slot, log_command);
         if self.config.broadcasts_votes() {
             let vote = Message::Vote { slot, log_command };
-            self.out.broadcast(self.me, self.config.0.nodes, &vote);
+            self.out
+                .broadcast(self.me, self.config.settings.nodes, &vote);
         }
         self.on_vote(self.me, slot, log_command);
     }
@@ -48,7 +49,8 @@ impl StepContext<'_, LeaderlessVote> {
     ) {
         let refusal = Message::Refuse { slot, log_command };
         if self.config.broadcasts_votes() {
-            self.out.broadcast(self.me, self.config.0.nodes, &refusal);
+            self.out
+                .broadcast(self.me, self.config.settings.nodes, &refusal);
             self.count_refusal(self.me, slot, log_command);
             self.count_proposer(proposer, slot, log_command, has_voted);
         } else {
@@ -57,8 +59,8 @@ impl StepContext<'_, LeaderlessVote> {
     }
 
     pub(super) fn count_refusal(&mut self, from: NodeId, slot: Slot, log_command: LogCommand) {
-        let nodes = self.config.0.nodes;
-        let quorum_size = self.config.0.quorum_size();
+        let nodes = self.config.settings.nodes;
+        let quorum_size = self.config.settings.quorum_size();
         if let Some(proposal) = self.volatile.proposal_mut(slot)
             && proposal.log_command == log_command
         {

@@ -71,7 +71,8 @@ impl StepContext<'_, LeaderlessVote> {
             log_command,
             has_voted,
         };
-        self.out.broadcast(self.me, self.config.0.nodes, &propose);
+        self.out
+            .broadcast(self.me, self.config.settings.nodes, &propose);
         // A stream of requests must not keep postponing the retransmission of an earlier one.
         if self.volatile.proposals.len() == 1 || self.volatile.is_backing_off {
             self.set_retransmit_timer(0);
@@ -136,7 +137,8 @@ impl StepContext<'_, LeaderlessVote> {
         self.store_vote(from, slot, log_command);
         let vote = Message::Vote { slot, log_command };
         if self.config.broadcasts_votes() {
-            self.out.broadcast(self.me, self.config.0.nodes, &vote);
+            self.out
+                .broadcast(self.me, self.config.settings.nodes, &vote);
             self.count_proposer(from, slot, log_command, has_voted);
             self.count_broadcast_vote(self.me, slot, log_command);
         } else {
@@ -196,7 +198,7 @@ impl StepContext<'_, LeaderlessVote> {
         if self.config.broadcasts_votes() {
             self.count_broadcast_vote(voter, slot, log_command);
         } else {
-            self.maybe_decide_own(slot, self.config.0.quorum_size());
+            self.maybe_decide_own(slot, self.config.settings.quorum_size());
         }
     }
 
@@ -209,7 +211,7 @@ impl StepContext<'_, LeaderlessVote> {
             .volatile
             .tally_mut(slot, log_command, self.durable.max_slots());
         tally.voters.insert(voter);
-        let config = &self.config.0;
+        let config = &self.config.settings;
         let votes = tally.voters;
         let quorum_size = config.quorum_size();
         let has_quorum = rules::has_commit_quorum(self.out, config, votes, quorum_size);
@@ -242,7 +244,8 @@ impl StepContext<'_, LeaderlessVote> {
         if is_compacted || self.config.gives_up() && self.durable.is_decided(slot) {
             return;
         }
-        let has_quorum = rules::has_commit_quorum(self.out, &self.config.0, votes_for, quorum_size);
+        let has_quorum =
+            rules::has_commit_quorum(self.out, &self.config.settings, votes_for, quorum_size);
         self.report_votes(
             slot,
             log_command,
@@ -255,7 +258,8 @@ impl StepContext<'_, LeaderlessVote> {
         self.decide(slot, log_command);
         if !self.config.broadcasts_votes() {
             let decided = Message::Decided { slot, log_command };
-            self.out.broadcast(self.me, self.config.0.nodes, &decided);
+            self.out
+                .broadcast(self.me, self.config.settings.nodes, &decided);
         }
     }
 
@@ -310,8 +314,8 @@ impl StepContext<'_, LeaderlessVote> {
     /// Counts a node that cannot vote for this node's proposal. Schedules a new attempt when a quorum
     /// first becomes impossible, or the proposal contested.
     pub(super) fn count_rejection(&mut self, from: NodeId, slot: Slot) {
-        let nodes = self.config.0.nodes;
-        let quorum_size = self.config.0.quorum_size();
+        let nodes = self.config.settings.nodes;
+        let quorum_size = self.config.settings.quorum_size();
         let Some(proposal) = self.volatile.proposal_mut(slot) else {
             return;
         };
@@ -339,13 +343,13 @@ impl StepContext<'_, LeaderlessVote> {
     pub(super) fn schedule_repropose(&mut self) {
         let delay = self
             .config
-            .0
+            .settings
             .random_timeout(MIN_REPROPOSE_PERCENT, MAX_REPROPOSE_PERCENT);
         self.out.set_timer(Timer::Repropose, delay);
     }
 
     fn has_lost_slot(&self, proposal: &Proposal) -> bool {
-        let config = &self.config.0;
+        let config = &self.config.settings;
         config.nodes - proposal.rejected_by.len() < config.quorum_size()
             || self.durable.is_decided(proposal.slot)
     }
@@ -370,7 +374,7 @@ impl StepContext<'_, LeaderlessVote> {
 
     /// Proposes again the values that need a new slot.
     pub(super) fn on_repropose_timeout(&mut self) {
-        let quorum_size = self.config.0.quorum_size();
+        let quorum_size = self.config.settings.quorum_size();
         let proposals = self.volatile.proposals.iter();
         let (losing, kept): (Vec<_>, Vec<_>) = proposals
             .filter(|proposal| !self.is_obsolete(proposal))
@@ -398,7 +402,7 @@ impl StepContext<'_, LeaderlessVote> {
 
     /// Resends proposals to the nodes that have not voted, with exponential backoff.
     pub(super) fn on_retransmit_timeout(&mut self) {
-        let others = NodeSet::all(self.config.0.nodes).without(self.me);
+        let others = NodeSet::all(self.config.settings.nodes).without(self.me);
         for proposal in &mut self.volatile.proposals {
             proposal.retries = proposal.retries.saturating_add(1);
             let slot = proposal.slot;
@@ -428,7 +432,7 @@ impl StepContext<'_, LeaderlessVote> {
                 .len();
             self.maybe_decide_own(
                 proposal.slot,
-                self.config.0.quorum_size_after_timeout(replies),
+                self.config.settings.quorum_size_after_timeout(replies),
             );
         }
         let mut proposals = self.volatile.proposals.iter();

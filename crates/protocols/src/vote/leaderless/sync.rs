@@ -16,7 +16,7 @@ impl StepContext<'_, LeaderlessVote> {
     /// up to date, so decisions travel around the ring despite lost messages. A node that its
     /// predecessor cannot reach may stay stale until that is repaired.
     pub(super) fn schedule_sync(&mut self) {
-        if self.volatile.successor_in_sync && self.config.0.nodes > 1 {
+        if self.volatile.successor_in_sync && self.config.settings.nodes > 1 {
             self.volatile.successor_in_sync = false;
             self.volatile.last_sync_target = self.me;
             self.reset_sync_timer();
@@ -26,7 +26,7 @@ impl StepContext<'_, LeaderlessVote> {
     fn reset_sync_timer(&mut self) {
         let delay = self
             .config
-            .0
+            .settings
             .random_timeout(MIN_SYNC_PERCENT, MAX_SYNC_PERCENT);
         self.out.set_timer(Timer::Sync, delay);
     }
@@ -53,7 +53,7 @@ impl StepContext<'_, LeaderlessVote> {
     }
 
     fn successor_of(&self, node: NodeId) -> NodeId {
-        NodeId((node.0 + 1) % self.config.0.nodes)
+        NodeId((node.0 + 1) % self.config.settings.nodes)
     }
 
     pub(super) fn on_sync_request(&mut self, from: NodeId, decisions: &DecisionSet) {

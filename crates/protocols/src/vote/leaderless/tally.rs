@@ -33,7 +33,7 @@ impl StepContext<'_, LeaderlessVote> {
                     Reply::SlotClosed
                 }
             };
-            let voters = NodeSet::all(self.config.0.nodes);
+            let voters = NodeSet::all(self.config.settings.nodes);
             let is_lost = voters.difference(rejected).union(yes).len() < quorum_size;
             (!self.durable.is_decided(slot)).then(|| Tally {
                 subject: Subject::Value {
@@ -80,12 +80,12 @@ impl StepContext<'_, LeaderlessVote> {
                 request: Some(read.id),
                 collector: self.me,
                 phase: COLLECT,
-                voters: NodeSet::all(self.config.0.nodes),
+                voters: NodeSet::all(self.config.settings.nodes),
                 yes: read.replies.nodes(),
                 no: NodeSet::EMPTY,
                 not_asked: NodeSet::EMPTY,
                 replies: replies.collect(),
-                requirement: Requirement::at_least(self.config.0.quorum_size()),
+                requirement: Requirement::at_least(self.config.settings.quorum_size()),
                 outcome,
             }
         });

@@ -74,9 +74,9 @@ pub fn any_vote(seed: u64) -> vote::Config {
 
 pub fn run_vote(config: vote::Config, seed: u64, faults: usize) -> FaultRunOutcome {
     if config.mode == vote::Mode::Coordinator {
-        FaultRun::new(CoordinatorVote(config), config, seed).run_with_faults(faults)
+        FaultRun::new(CoordinatorVote { settings: config }, config, seed).run_with_faults(faults)
     } else {
-        FaultRun::new(LeaderlessVote(config), config, seed).run_with_faults(faults)
+        FaultRun::new(LeaderlessVote { settings: config }, config, seed).run_with_faults(faults)
     }
 }
 
@@ -119,7 +119,7 @@ pub fn single_paxos_run(config: paxos::Config, seed: u64) -> FaultRun<SinglePaxo
 }
 
 pub fn multi_paxos_run(config: paxos::Config, seed: u64) -> FaultRun<MultiPaxos> {
-    FaultRun::new(MultiPaxos(config), config, seed).appends(seed % 3 == 2)
+    FaultRun::new(MultiPaxos { settings: config }, config, seed).appends(seed % 3 == 2)
 }
 
 /// Returns a Raft configuration with a random cluster size and random options.

@@ -53,7 +53,7 @@ impl Promises {
             final_value: final_value(protocol),
             liveness: liveness(protocol),
             max_wait: match protocol.info().id {
-                _ if leaderless.is_some_and(|vote| vote.0.give_up_timeout.is_some()) => {
+                _ if leaderless.is_some_and(|vote| vote.settings.give_up_timeout.is_some()) => {
                     millis(10_000)
                 }
                 "pbft" | "blockchain" => protocol.info().response_deadline,
@@ -61,7 +61,7 @@ impl Promises {
                 "lock" | "queue" => millis(300_000),
                 _ => millis(25_000),
             },
-            ends_doubt: leaderless.is_some_and(|vote| vote.0.mode == Mode::Leaderless),
+            ends_doubt: leaderless.is_some_and(|vote| vote.settings.mode == Mode::Leaderless),
         }
     }
 }
@@ -94,7 +94,7 @@ fn final_value(protocol: &DynProtocol) -> FinalValue {
 
 fn liveness(protocol: &DynProtocol) -> QuorumLiveness {
     let is_unstable = |chain: &Nakamoto| chain.attack != Attack::None || chain.inactivity_leak;
-    let can_be_disrupted = |raft: &Raft| !(raft.0.pre_vote && raft.0.check_quorum);
+    let can_be_disrupted = |raft: &Raft| !(raft.settings.pre_vote && raft.settings.check_quorum);
     match protocol.info().id {
         "paxos" | "raft" if !claims(protocol, PropertyId::RequestsAnswered) => {
             QuorumLiveness::NotPromised
@@ -128,13 +128,17 @@ fn shrink_limits(protocol: &mut DynProtocol, seed: u64) {
         window: rng.between(2, 8) as u32,
     };
     modify(protocol, |vote: &mut CoordinatorVote| {
-        vote.0.limits = limits;
+        vote.settings.limits = limits;
     });
-    modify(protocol, |vote: &mut LeaderlessVote| vote.0.limits = limits);
-    modify(protocol, |paxos: &mut MultiPaxos| paxos.0.limits = limits);
+    modify(protocol, |vote: &mut LeaderlessVote| {
+        vote.settings.limits = limits;
+    });
+    modify(protocol, |paxos: &mut MultiPaxos| {
+        paxos.settings.limits = limits;
+    });
     modify(protocol, |raft: &mut Raft| {
-        raft.0.compaction_threshold = 2 * limits.retained;
-        raft.0.max_uncommitted = limits.window;
+        raft.settings.compaction_threshold = 2 * limits.retained;
+        raft.settings.max_uncommitted = limits.window;
     });
 }
 

@@ -11,7 +11,7 @@ use quorate_test_support::fault_harness::FaultHarness;
 const FIRST_VALUE: u32 = 1_000_000;
 
 fn any_node(harness: &FaultHarness<Raft>, rng: &mut KeyedRng) -> NodeId {
-    NodeId(rng.between(0, u64::from(harness.world.protocol.0.nodes) - 1) as u8)
+    NodeId(rng.between(0, u64::from(harness.world.protocol.settings.nodes) - 1) as u8)
 }
 
 fn run_events(harness: &mut FaultHarness<Raft>, count: u64) {
@@ -30,7 +30,7 @@ fn leader(harness: &FaultHarness<Raft>) -> Option<NodeId> {
 
 /// Changes the membership, transfers leadership or fires an election timer.
 pub fn administer(harness: &mut FaultHarness<Raft>, rng: &mut KeyedRng) {
-    let config = harness.world.protocol.0;
+    let config = harness.world.protocol.settings;
     let (node, other) = (any_node(harness, rng), any_node(harness, rng));
     let voters = [0; 3].map(|_| any_node(harness, rng)).into_iter().collect();
     // A removed node is not notified and keeps starting elections. Without PreVote or leader
@@ -117,7 +117,9 @@ pub fn unstable_leader_or_removed_nodes(harness: &mut FaultHarness<Raft>, rng: &
 
 /// Returns all nodes in random order.
 fn shuffled(harness: &FaultHarness<Raft>, rng: &mut KeyedRng) -> Vec<NodeId> {
-    let mut nodes: Vec<_> = (0..harness.world.protocol.0.nodes).map(NodeId).collect();
+    let mut nodes: Vec<_> = (0..harness.world.protocol.settings.nodes)
+        .map(NodeId)
+        .collect();
     for i in (1..nodes.len()).rev() {
         nodes.swap(i, rng.between(0, i as u64) as usize);
     }
@@ -193,7 +195,7 @@ pub fn slow_leader_clock(harness: &mut FaultHarness<Raft>, rng: &mut KeyedRng) {
     let Some(leader) = leader(harness) else {
         return;
     };
-    for node in (0..harness.world.protocol.0.nodes).map(NodeId) {
+    for node in (0..harness.world.protocol.settings.nodes).map(NodeId) {
         let permille = if node == leader { 1_000 } else { -500 };
         harness.act(Action::Skew { node, permille });
     }

@@ -34,8 +34,8 @@ pub fn run_refusing_vote(seed: u64) -> FaultRunOutcome {
         };
     }
     let protocol = match mode {
-        Mode::Coordinator => DynProtocol::new(CoordinatorVote(config)),
-        Mode::AllToAll | Mode::Leaderless => DynProtocol::new(LeaderlessVote(config)),
+        Mode::Coordinator => DynProtocol::new(CoordinatorVote { settings: config }),
+        Mode::AllToAll | Mode::Leaderless => DynProtocol::new(LeaderlessVote { settings: config }),
     };
     FaultRun::new(protocol, config, seed)
         .keys(1 + (seed % 2) as u8)

@@ -21,7 +21,7 @@ fn promise(ballot: Ballot, entries: Vec<(u32, Entry<Ballot>)>) -> multi::Message
 /// Phase 1 covers the whole log: the highest ballot wins in each slot, and gaps become no-ops.
 #[test]
 fn new_leader_reproposes_accepted_values_and_fills_gaps() {
-    let mut node = TestNode::new(0, MultiPaxos(config()));
+    let mut node = TestNode::new(0, MultiPaxos { settings: config() });
     let own_ballot = ballot(1, 1);
     let prepare = multi::Message::Prepare {
         ballot: own_ballot,
@@ -108,7 +108,7 @@ fn new_leader_reproposes_accepted_values_and_fills_gaps() {
 
 #[test]
 fn rejected_leader_steps_down() {
-    let mut node = TestNode::new(0, MultiPaxos(config()));
+    let mut node = TestNode::new(0, MultiPaxos { settings: config() });
     let own_ballot = ballot(1, 1);
     node.receive(1, promise(own_ballot, Vec::new()))
         .receive(2, promise(own_ballot, Vec::new()));
@@ -147,7 +147,7 @@ fn rejected_leader_steps_down() {
 
 #[test]
 fn candidate_ignores_rejections_of_earlier_ballot() {
-    let mut node = TestNode::new(0, MultiPaxos(config()));
+    let mut node = TestNode::new(0, MultiPaxos { settings: config() });
     let (first, second) = (ballot(1, 1), ballot(2, 1));
     node.step(Input::Timeout(multi::Timer::Election));
     for from in [2, 3, 4] {
@@ -167,7 +167,7 @@ fn answering_a_lower_prepare_keeps_the_higher_promise() {
         from_slot: 0,
     };
     let (low, high) = (ballot(1, 2), ballot(2, 3));
-    let mut node = TestNode::new(4, MultiPaxos(config()));
+    let mut node = TestNode::new(4, MultiPaxos { settings: config() });
     node.receive(2, prepare(high));
     node.receive_despite(PREPARE_NOT_OUTDATED, 1, prepare(low));
     assert_eq!(node.reply(), &promise(low, Vec::new()));

@@ -140,7 +140,7 @@ fn proposer_picks_value_with_highest_ballot() {
 
         // With the rule disabled, the proposer ignores the reported values.
         let mut faulty = single_node(0);
-        faulty.protocol.0.defects.ignore_accepted = true;
+        faulty.protocol.settings.defects.ignore_accepted = true;
         faulty.submit(0, 1, write(1));
         let own_ballot = ballot(1, 1);
         faulty.receive(1, promise(own_ballot, reported[0]));
@@ -261,7 +261,7 @@ fn read_of_unset_key_needs_ballot_started_after_it() {
 fn proposer_retries_only_when_quorum_is_impossible() {
     for back_off in [true, false] {
         let mut node = single_node(0);
-        node.protocol.0.back_off = back_off;
+        node.protocol.settings.back_off = back_off;
         node.submit(0, 1, write(1));
         let own_ballot = ballot(1, 1);
         let higher = ballot(1, 3);
@@ -288,7 +288,7 @@ fn proposer_retries_only_when_quorum_is_impossible() {
 fn promise_survives_restart_unless_rule_is_disabled() {
     for forget_promise in [false, true] {
         let mut node = single_node(1);
-        node.protocol.0.defects.forget_promise = forget_promise;
+        node.protocol.settings.defects.forget_promise = forget_promise;
         node.receive(4, prepare(ballot(3, 5)));
         node.restart()
             .receive(0, accept(ballot(2, 1), other_write(2)));

@@ -100,8 +100,12 @@ impl Definition {
 }
 
 fn paxos_quorums(protocol: &DynProtocol) -> Option<Quorums> {
-    let single = protocol.downcast_ref().map(|it: &SinglePaxos| it.0.quorums);
-    single.or(protocol.downcast_ref().map(|it: &MultiPaxos| it.0.quorums))
+    let single = protocol
+        .downcast_ref()
+        .map(|it: &SinglePaxos| it.settings.quorums);
+    single.or(protocol
+        .downcast_ref()
+        .map(|it: &MultiPaxos| it.settings.quorums))
 }
 
 /// Returns whether `holds` is true of every ordered pair of items.

@@ -133,7 +133,8 @@ fn settle(run: &mut Run) {
 /// only if its quorums intersect, and if it does not give up before the replies can arrive.
 fn has_reliable_reads(run: &Run) -> bool {
     let vote = match (run.protocol().downcast_ref(), run.protocol().downcast_ref()) {
-        (Some(&LeaderlessVote(vote)), _) | (_, Some(&CoordinatorVote(vote))) => vote,
+        (Some(&LeaderlessVote { settings: vote }), _)
+        | (_, Some(&CoordinatorVote { settings: vote })) => vote,
         _ => return run.protocol_info().supports_read,
     };
     let info = run.protocol_info();
