@@ -3,6 +3,7 @@
 //! Every layout and every export calls [`ClusterView::node_look`], so one instant looks the same in all of
 //! them. The logs layout shows the colors in its cells instead.
 
+use crate::spotlight::QuorumPair;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::Command;
@@ -60,7 +61,7 @@ impl ClusterView {
         };
         let mut own: Vec<&Count> = counts.iter().copied().filter(is_about_node).collect();
         // Of a pair, the later count is the news.
-        own.sort_by_key(|count| count.pair_index == Some(0));
+        own.sort_by_key(|count| count.pair_index == Some(QuorumPair::EARLIER));
         let parts = || own.iter().map(|count| Part::new(self, node, count));
         let load = self.load.as_ref().map(|load| load.nodes[node.id.index()]);
         let fill = match load {
@@ -78,7 +79,8 @@ impl ClusterView {
         };
         // Beside the color of one count, a remark about another would contradict it.
         let coloring = parts().find(|part| part.counted_fill().is_some());
-        let is_earlier = |count: &Count| count.is_background || count.pair_index == Some(0);
+        let is_earlier =
+            |count: &Count| count.is_background || count.pair_index == Some(QuorumPair::EARLIER);
         let is_in_earlier_quorum = parts().any(|it| is_earlier(it.count) && it.is_counted());
         let remark = match coloring {
             Some(part) if part.count.is_background => None,

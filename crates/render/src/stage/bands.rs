@@ -7,6 +7,7 @@ use quorate_core::ids::NodeSet;
 use quorate_protocol_api::tally::Tally;
 use quorate_view::count::{Caption, Count, Hue, quorum_caption};
 use quorate_view::outcome::Attempt;
+use quorate_view::spotlight::QuorumPair;
 use quorate_view::spotlight::UnlearnedChoice;
 use quorate_view::{ClusterView, Layer};
 
@@ -48,7 +49,12 @@ pub(super) fn bands(counts: &[&Count], cluster: &ClusterView, layout: &StageLayo
         let (attempt, members, hue) = quorum(count, cluster)?;
         Some(Band {
             caption: (!cluster.shows(Layer::Seats)).then(|| quorum_caption(&attempt.tally)),
-            ..Band::around(members, hue.into(), count.pair_index == Some(1), layout)?
+            ..Band::around(
+                members,
+                hue.into(),
+                count.pair_index == Some(QuorumPair::LATER),
+                layout,
+            )?
         })
     };
     let mut bands: Vec<Band> = counts.iter().filter_map(band).collect();

@@ -85,11 +85,12 @@ pub enum Hue {
 }
 
 impl Hue {
-    /// Chooses the color of an attempt. `pair_index` is its place in `pair`, where 1 is the later.
+    /// Chooses the color of an attempt. `pair_index` is its place in `pair`.
     fn of(attempt: &Attempt, pair: Option<&QuorumPair>, pair_index: Option<usize>) -> Hue {
         let write = attempt.tally.subject.write();
         let is_rival_write = write.is_some() && write == pair.and_then(|pair| pair.rival_write);
-        let is_later_rival = pair.is_some_and(QuorumPair::is_contest) && pair_index == Some(1);
+        let is_later_rival =
+            pair.is_some_and(QuorumPair::is_contest) && pair_index == Some(QuorumPair::LATER);
         let is_second_winner = is_later_rival && pair.is_some_and(|it| it.conflict().is_some());
         if is_second_winner || is_rival_write && attempt.tone() == Tone::Conflict {
             Hue::Rival

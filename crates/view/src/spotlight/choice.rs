@@ -38,7 +38,7 @@ pub(super) fn attempts_for<'a, 'r>(
 }
 
 /// The recent tallies whose collectors are on one side.
-pub(super) struct SideTallies<'a> {
+pub(super) struct SideAttempts<'a> {
     run: &'a Run,
     tallies: &'a Tallies<'a>,
     nodes: NodeSet,
@@ -52,16 +52,16 @@ pub(super) struct SideTallies<'a> {
     internal: Vec<&'a TallyRecord>,
 }
 
-impl<'a> SideTallies<'a> {
+impl<'a> SideAttempts<'a> {
     pub(super) fn new(
         tallies: &'a Tallies<'a>,
         for_requests: &[&'a TallyRecord],
         nodes: NodeSet,
         is_count_shared: bool,
         selected: Option<NodeId>,
-    ) -> SideTallies<'a> {
+    ) -> SideAttempts<'a> {
         let is_here = |record: &&TallyRecord| nodes.contains(record.tally.collector);
-        SideTallies {
+        SideAttempts {
             run: tallies.run,
             tallies,
             nodes,

@@ -24,7 +24,7 @@ use quorate_run::{RequestState, Run, WriteFate};
 
 use crate::Side;
 use crate::outcome::{Assessor, Attempt, DiscardCause, Judge, RequestOutcome, RequestProgress};
-use choice::SideTallies;
+use choice::SideAttempts;
 pub use pair::{QuorumPair, Relation};
 use pairing::PairFinder;
 pub use quorum::QuorumSize;
@@ -97,12 +97,12 @@ impl Spotlight {
         for (side, chosen) in chosen.iter().enumerate() {
             attempts.extend(chosen.records.iter().map(|record| Attempt {
                 side,
-                ..judge.attempt(record, &requests, chosen.tallies.for_requests())
+                ..judge.attempt(record, &requests, chosen.attempts.for_requests())
             }));
         }
         let votes = chosen
             .iter()
-            .filter_map(|it| it.tallies.latest_internal_vote());
+            .filter_map(|it| it.attempts.latest_internal_vote());
         let scenes: Vec<Scene> = chosen.iter().map(|chosen| chosen.scene).collect();
         Spotlight {
             pair: find_pair(tallies, judge, assessor, &scenes, &attempts),
@@ -214,7 +214,13 @@ fn choose_scenes<'a>(
         let builder = SceneBuilder {
             run,
             judge,
-            tallies: SideTallies::new(tallies, &attempts, side.nodes, is_count_shared, choice.node),
+            attempts: SideAttempts::new(
+                tallies,
+                &attempts,
+                side.nodes,
+                is_count_shared,
+                choice.node,
+            ),
             condition: assessor.condition(side),
             requests: recent.iter().copied().filter(is_here).collect(),
             running: side.nodes.intersection(run.running_nodes()),

@@ -38,6 +38,11 @@ pub enum Relation {
 }
 
 impl QuorumPair {
+    /// The index of the earlier attempt in [`QuorumPair::counts`].
+    pub const EARLIER: usize = 0;
+    /// The index of the later attempt in [`QuorumPair::counts`].
+    pub const LATER: usize = 1;
+
     /// Returns the nodes whose votes each attempt has counted, whatever has become of them since.
     pub fn members(&self) -> [NodeSet; 2] {
         let tallies = self.counts.each_ref();

@@ -13,7 +13,7 @@ use quorate_protocol_api::tally::{Subject, TallyOutcome};
 use quorate_run::record::TallyRecord;
 use quorate_run::{RequestState, Run, WriteFate};
 
-use super::choice::SideTallies;
+use super::choice::SideAttempts;
 use crate::outcome::order::{effect_step, response_step};
 use crate::outcome::{Condition, Judge, SideAvailability, missed_command};
 
@@ -65,14 +65,14 @@ pub(super) struct ChosenScene<'a> {
     pub records: Vec<&'a TallyRecord>,
     /// The attempt for the request that is the topic.
     pub request_attempt: Option<&'a TallyRecord>,
-    pub tallies: SideTallies<'a>,
+    pub attempts: SideAttempts<'a>,
 }
 
 /// Builds the scene of one side.
 pub(super) struct SceneBuilder<'a> {
     pub run: &'a Run,
     pub judge: Judge<'a>,
-    pub tallies: SideTallies<'a>,
+    pub attempts: SideAttempts<'a>,
     pub condition: Option<Condition>,
     /// The side's recent requests, newest first, except that a write that has just been lost precedes them all.
     pub requests: Vec<RequestState>,
@@ -92,11 +92,11 @@ impl<'a> SceneBuilder<'a> {
                     id,
                     is_counted: true,
                 });
-            let rival = self.tallies.rival(self.judge, record);
+            let rival = self.attempts.rival(self.judge, record);
             let records = [record].into_iter().chain(rival).collect();
             return self.finish(topic, records, Some(record), true);
         }
-        let vote = self.tallies.internal_vote();
+        let vote = self.attempts.internal_vote();
         let (request, leading_vote) = match self.clicked_tally() {
             Some(record) => match record.tally.request {
                 Some(id) => (
@@ -119,13 +119,13 @@ impl<'a> SceneBuilder<'a> {
             (None, None, Some(request)) => self.request_topic(request, vote),
             (None, None, None) => (Topic::Cluster, None),
         };
-        let rival = main.and_then(|main| self.tallies.rival(self.judge, main));
-        let second = rival.or(vote.filter(|vote| self.tallies.is_under_way(vote)));
+        let rival = main.and_then(|main| self.attempts.rival(self.judge, main));
+        let second = rival.or(vote.filter(|vote| self.attempts.is_under_way(vote)));
         let mut records: Vec<&TallyRecord> = main.into_iter().chain(second).collect();
         records.dedup_by(|a, b| std::ptr::eq(*a, *b));
         let deciding = records
             .into_iter()
-            .map(|record| self.tallies.deciding_tally(record));
+            .map(|record| self.attempts.deciding_tally(record));
         let records = deciding.collect();
         self.finish(topic, records, main, false)
     }
@@ -152,7 +152,7 @@ impl<'a> SceneBuilder<'a> {
             scene,
             records,
             request_attempt: main.filter(|record| record.tally.request == scene.request()),
-            tallies: self.tallies,
+            attempts: self.attempts,
         }
     }
 
@@ -162,7 +162,7 @@ impl<'a> SceneBuilder<'a> {
     /// promises at once. Returns `None` for the commit of a request, which nothing follows, or if `request` has
     /// gone wrong.
     fn just_won(&self, request: Option<&RequestState>) -> Option<&'a TallyRecord> {
-        let record = self.tallies.just_won(request.map(|request| request.id))?;
+        let record = self.attempts.just_won(request.map(|request| request.id))?;
         let is_final =
             record.tally.request.is_some() && record.tally.outcome == TallyOutcome::Committed;
         let has_gone_wrong = request.is_some_and(|request| self.is_anomaly(request));
@@ -172,7 +172,7 @@ impl<'a> SceneBuilder<'a> {
     /// In manual mode, returns the tally that has changed last, unless there has been a request, a
     /// fault or a repair since, or the latest request has gone wrong.
     fn clicked_tally(&self) -> Option<&'a TallyRecord> {
-        let record = self.tallies.latest().filter(|_| self.run.is_manual())?;
+        let record = self.attempts.latest().filter(|_| self.run.is_manual())?;
         let last_change = self.run.cursor().faults.last_change;
         let is_latest = last_change.is_none_or(|change| change.step < record.step)
             && self.requests.first().is_none_or(|request| {
@@ -188,7 +188,7 @@ impl<'a> SceneBuilder<'a> {
         request: &RequestState,
         vote: Option<&'a TallyRecord>,
     ) -> (Topic, Option<&'a TallyRecord>) {
-        let count = self.tallies.of_request(request.id);
+        let count = self.attempts.of_request(request.id);
         let vote =
             vote.filter(|vote| vote.step > request.invoke_step || vote.tally.outcome.is_open());
         let id = request.id;
@@ -270,13 +270,13 @@ impl<'a> SceneBuilder<'a> {
             return step > since || was_waiting && !condition.cause.is_repair();
         }
         let is_discarded = request.write_fate() == Some(WriteFate::Discarded);
-        let count = self.tallies.of_request(request.id);
+        let count = self.attempts.of_request(request.id);
         let had_ended = |count: &TallyRecord| count.step < since && !count.tally.outcome.is_open();
         if is_discarded && count.is_some_and(had_ended) {
             return false;
         }
         let is_active = request.answered.is_none()
-            || count.is_some_and(|count| self.tallies.is_under_way(count));
+            || count.is_some_and(|count| self.attempts.is_under_way(count));
         // A failure says nothing about a side that has been repaired since the request was made.
         let is_still_broken = condition.is_blocked() || !condition.cause.is_repair();
         (is_active && !is_discarded) || (was_waiting && is_still_broken)
@@ -288,7 +288,7 @@ impl<'a> SceneBuilder<'a> {
         if self.requests.first() != Some(request) {
             return false;
         }
-        let count = self.tallies.of_request(request.id);
+        let count = self.attempts.of_request(request.id);
         let is_stale = || {
             let read = self
                 .run
@@ -302,7 +302,7 @@ impl<'a> SceneBuilder<'a> {
                 && condition.cause.step > request.invoke_step
         });
         let has_conflict = count.is_some_and(|count| {
-            let nearby = self.tallies.for_requests();
+            let nearby = self.attempts.for_requests();
             self.judge.conflict(&count.tally, nearby).is_some()
         });
         request.write_fate() == Some(WriteFate::Lost)
@@ -317,7 +317,7 @@ impl<'a> SceneBuilder<'a> {
         let tally = &vote.tally;
         let is_pre_vote = matches!(tally.subject, Subject::PreVote { .. });
         let is_harmless = self.judge.unchallenged_leader(tally).is_some()
-            || condition.leader.is_some() && (is_pre_vote || self.tallies.has_failed(vote));
+            || condition.leader.is_some() && (is_pre_vote || self.attempts.has_failed(vote));
         // An election that cannot succeed is the point only if crashes have caused it, and have blocked no request.
         let is_point = vote.step > condition.cause.step
             && request.is_none()
@@ -329,7 +329,7 @@ impl<'a> SceneBuilder<'a> {
         // Once every fault is repaired, an election was only a step of the recovery.
         let is_outcome = !matches!(condition.availability, SideAvailability::Recovered(_))
             || matches!(tally.subject.command(), Some(Command::Reconfigure { .. }));
-        self.tallies.is_under_way(vote) || (vote.step > condition.cause.step && is_outcome)
+        self.attempts.is_under_way(vote) || (vote.step > condition.cause.step && is_outcome)
     }
 
     /// Returns whether a side should stop showing `request`, and show `vote`, which no client asked for,
@@ -337,7 +337,7 @@ impl<'a> SceneBuilder<'a> {
     ///
     /// For example, a write has committed, and an election begins afterward. A pre-vote is too routine for that.
     fn gives_way(&self, request: &RequestState, vote: &TallyRecord) -> bool {
-        let end = match self.tallies.of_request(request.id) {
+        let end = match self.attempts.of_request(request.id) {
             Some(count) => (!count.tally.outcome.is_open()).then_some(count.step),
             None => response_step(self.run, request),
         };

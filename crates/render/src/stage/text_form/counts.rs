@@ -7,6 +7,7 @@ use quorate_sim::scenario::file::LayoutName;
 use quorate_view::Layer;
 use quorate_view::count::{Caption, Count, SeatRow, SeatState, quorum_caption};
 use quorate_view::flow::StepState;
+use quorate_view::spotlight::QuorumPair;
 use quorate_view::spotlight::Relation;
 
 use super::Writer;
@@ -51,7 +52,7 @@ impl Writer<'_> {
     pub(super) fn counts(&self, side: usize) -> Vec<String> {
         let mut statements = Vec::new();
         let mut counts = Vec::from_iter(self.counts.iter().filter(|it| it.attempt.side == side));
-        if matches!(counts[..], [first, _, ..] if first.pair_index == Some(1)) {
+        if matches!(counts[..], [first, _, ..] if first.pair_index == Some(QuorumPair::LATER)) {
             // The earlier count of a pair comes first.
             counts.rotate_left(1);
         }
