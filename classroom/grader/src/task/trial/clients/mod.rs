@@ -43,30 +43,41 @@ struct Pending {
     nodes_down: NodeSet,
 }
 
+/// How the clients behave, which is drawn once for each run.
+struct Habits {
+    /// The longest pause between two requests.
+    max_gap_ms: u64,
+    /// One of [`AFTER_RESPONSE_PERCENTS`].
+    after_response_percent: u64,
+    /// The node that gets the requests of the streak while it is available.
+    streak_node: Option<NodeId>,
+}
+
+/// What has been decided about the next request.
+#[derive(Default)]
+struct NextRequest {
+    /// Its command, while that waits for a node that can take it.
+    command: Option<Command>,
+    /// Its node, if that is available then.
+    node: Option<NodeId>,
+    not_before: Micros,
+    /// It waits until this time, or until a pending request ends.
+    awaits_response_until: Micros,
+}
+
 pub(super) struct Clients<'a> {
     check: &'a RandomRuns,
     rng: GraderRng,
     commands: Commands<'a>,
+    habits: Habits,
+    next: NextRequest,
     /// Unanswered requests are sent again to other nodes, by the simulator's clients.
     fails_over: bool,
-    /// The longest pause between two requests.
-    max_gap_ms: u64,
     /// No more ordinary requests are sent.
     is_stopped: bool,
-    /// The node that gets the requests of the streak while it is available.
-    streak_node: Option<NodeId>,
-    /// The next command, while it waits for a node that can take it.
-    next_command: Option<Command>,
-    /// The node for the next request, if it is available then.
-    next_node: Option<NodeId>,
     /// Once the final requests have begun, the nodes that have yet to get theirs.
     final_nodes: Option<NodeSet>,
     pending: Vec<Pending>,
-    /// The earliest time for the next request.
-    not_before: Micros,
-    /// The next request waits until this time, or until a pending one ends.
-    awaits_response_until: Micros,
-    after_response_percent: u64,
     sent_count: u32,
     pub last_sent_at: Micros,
     /// A client that needed a result and was refused, unless a crash may explain the refusal.
@@ -78,23 +89,23 @@ pub(super) struct Clients<'a> {
 impl<'a> Clients<'a> {
     pub fn new(seed: u64, check: &'a RandomRuns, cluster: &Cluster, scale_ms: u64) -> Clients<'a> {
         let mut rng = Stream::Clients.rng(seed);
-        Clients {
-            check,
+        let habits = Habits {
             max_gap_ms: rng.pick(&[0, 0, 100, 300, 300, scale_ms / 2, scale_ms]),
             after_response_percent: rng.pick(&AFTER_RESPONSE_PERCENTS),
             streak_node: rng
                 .node(cluster.nodes())
                 .filter(|_| rng.chance(ONE_NODE_STREAK_PERCENT)),
+        };
+        Clients {
+            check,
+            habits,
+            next: NextRequest::default(),
             rng,
             commands: Commands::new(seed, check),
             fails_over: cluster.world.protocol.retry_writes,
             is_stopped: false,
-            next_command: None,
-            next_node: None,
             final_nodes: None,
             pending: Vec::new(),
-            not_before: Micros::ZERO,
-            awaits_response_until: Micros::ZERO,
             sent_count: 0,
             last_sent_at: Micros::ZERO,
             refused_client: None,
@@ -120,7 +131,7 @@ impl<'a> Clients<'a> {
     /// Returns whether the next request repeats a lost write, although the run otherwise only reads.
     pub fn repeats_last_write(&self) -> bool {
         self.commands.has_stopped_writing()
-            && matches!(self.next_command, Some(Command::Write { .. }))
+            && matches!(self.next.command, Some(Command::Write { .. }))
     }
 
     /// Returns the client and the node of the request in progress, if there is exactly one.
@@ -144,7 +155,7 @@ impl<'a> Clients<'a> {
             pending.flat_map(move |request| [request.retry_at, request.deadline(last_fault_at)]);
         times
             .flatten()
-            .chain([self.not_before, self.awaits_response_until])
+            .chain([self.next.not_before, self.next.awaits_response_until])
     }
 
     /// Gives up on the ordinary requests.
@@ -157,8 +168,8 @@ impl<'a> Clients<'a> {
     pub fn begin_final_requests(&mut self, nodes: NodeSet) {
         self.final_nodes = Some(nodes);
         self.has_lost_request = false;
-        self.max_gap_ms = 0;
-        self.not_before = Micros::ZERO;
+        self.habits.max_gap_ms = 0;
+        self.next.not_before = Micros::ZERO;
     }
 
     fn is_sequential(&self) -> bool {
@@ -196,7 +207,7 @@ impl<'a> Clients<'a> {
             && self.check.requests.overwrite
             && self.rng.chance(repeat_percent(*command))
         {
-            self.next_command = Some(self.commands.for_next_attempt(*command));
+            self.next.command = Some(self.commands.for_next_attempt(*command));
             self.continue_at(Some(node), cluster.now());
         }
         self.pending
@@ -211,9 +222,9 @@ impl<'a> Clients<'a> {
 
     /// Sends the next request to `node` if there is one, once the messages that are in flight have arrived.
     pub fn continue_at(&mut self, node: Option<NodeId>, now: Micros) {
-        self.next_node = node;
-        self.not_before = now.saturating_add(Micros::from_millis(MAX_DELAY_MS));
-        self.awaits_response_until = Micros::ZERO;
+        self.next.node = node;
+        self.next.not_before = now.saturating_add(Micros::from_millis(MAX_DELAY_MS));
+        self.next.awaits_response_until = Micros::ZERO;
     }
 
     /// Sends the requests that are due.
@@ -240,9 +251,9 @@ impl<'a> Clients<'a> {
         } else {
             self.check.requests.concurrency
         };
-        while self.not_before <= now
+        while self.next.not_before <= now
             && self.pending.len() < concurrency.into()
-            && (self.awaits_response_until <= now || self.pending.is_empty())
+            && (self.next.awaits_response_until <= now || self.pending.is_empty())
             && let Some((client, node, command)) = self.next_request(cluster)
         {
             if self.send(cluster, client, node, command) && !self.is_sequential() {
@@ -292,7 +303,7 @@ impl<'a> Clients<'a> {
 
     /// Decides how much the next request may overlap the one that has just been sent.
     fn plan_next_request(&mut self, sent: Command, now: Micros) {
-        if !self.rng.chance(self.after_response_percent) {
+        if !self.rng.chance(self.habits.after_response_percent) {
             return self.pause(now);
         }
         let is_patient = matches!(sent, Command::Read { .. }) && self.rng.chance(PATIENT_PERCENT);
@@ -301,12 +312,12 @@ impl<'a> Clients<'a> {
         } else {
             STALL_TIME
         };
-        self.awaits_response_until = now.saturating_add(wait);
+        self.next.awaits_response_until = now.saturating_add(wait);
     }
 
     fn pause(&mut self, now: Micros) {
         if !self.commands.is_in_streak() {
-            self.not_before = now.saturating_add(self.rng.duration(0, self.max_gap_ms));
+            self.next.not_before = now.saturating_add(self.rng.duration(0, self.habits.max_gap_ms));
         }
     }
 
@@ -343,7 +354,8 @@ impl<'a> Clients<'a> {
             None => return None,
         };
         let command = *self
-            .next_command
+            .next
+            .command
             .get_or_insert_with(|| self.commands.generate());
         let is_write = |command| matches!(command, Command::Write { .. });
         let mut busy = NodeSet::EMPTY;
@@ -361,7 +373,7 @@ impl<'a> Clients<'a> {
             Some(nodes) => nodes.remove(node),
             None => self.commands.on_sent(command),
         }
-        self.next_command = None;
+        self.next.command = None;
         Some((client, node, command))
     }
 
@@ -376,8 +388,11 @@ impl<'a> Clients<'a> {
 
     /// Prefers the nodes that are furthest ahead or behind, since they are the likeliest to disagree.
     fn choose_node(&mut self, cluster: &Cluster, nodes: NodeSet) -> Option<NodeId> {
-        let streak_node = self.streak_node.filter(|_| self.commands.is_in_streak());
-        let planned = self.next_node.take().or(streak_node);
+        let streak_node = self
+            .habits
+            .streak_node
+            .filter(|_| self.commands.is_in_streak());
+        let planned = self.next.node.take().or(streak_node);
         if let Some(node) = planned.filter(|node| nodes.contains(*node)) {
             return Some(node);
         }

@@ -36,7 +36,7 @@ impl Clients<'_> {
         };
         let mut request = self.pending.remove(index);
         self.commands.on_completed(request.command, response);
-        self.awaits_response_until = now;
+        self.next.awaits_response_until = now;
         if self.rng.chance(PAUSE_AFTER_RESPONSE_PERCENT) {
             self.pause(now);
         }
