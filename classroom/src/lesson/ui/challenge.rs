@@ -50,11 +50,13 @@ pub(crate) fn challenge_banner(
             true,
         ),
     };
-    let has_next = class == Some("done") && challenge.next.is_some();
+    let is_done = class == Some("done");
+    let has_next = is_done && challenge.next.is_some();
+    let hint = challenge.hint.as_ref().filter(|_| !is_done);
     html! {
         <p class={classes!("stage-caption", "challenge-banner", class)} data-testid="challenge">
             <b>{ inline_passage(inline_markup(challenge.text.in_lang(context.lang))) }</b>
-            { challenge.hint.as_ref().map(|hint| html! { <Hint key={hint.en.clone()} text={hint.clone()} /> }) }
+            { hint.map(|hint| html! { <Hint key={hint.en.clone()} text={hint.clone()} /> }) }
             <span data-testid="challenge-feedback">
                 { feedback.map(|feedback| inline_passage(render(&feedback, context.lang).into())) }
             </span>
