@@ -88,6 +88,10 @@ impl MessageLayer {
         let layout = context.layout;
         (self.picture.width, self.picture.height) = (layout.viewport.width, layout.viewport.height);
         self.picture.shapes.clear();
+        // The page lays out a new run one render later, and until then has no place for its nodes.
+        if layout.nodes.len() != usize::from(run.protocol().size()) {
+            return self.positions.clear();
+        }
         if self.only_message.is_none() {
             countdowns::draw(&mut self.picture, run, context);
         }

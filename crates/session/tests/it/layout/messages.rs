@@ -147,3 +147,21 @@ fn no_pill_is_too_small_to_read_in_any_layout() {
         assert!(smallest >= Some(8.0), "{name:?}: {smallest:?}");
     }
 }
+
+#[test]
+fn no_message_is_drawn_on_the_layout_of_another_cluster() {
+    for protocol in ["vote", "raft"] {
+        let [small, mut large] =
+            [5, 7].map(|size| Demo::open(protocol, size).expect("the protocol allows this size"));
+        let cluster = cluster_view(&small.run);
+        large.write(0);
+        for _ in 0..40 {
+            large.wait(5);
+            for name in [LayoutName::Ring, LayoutName::Chart, LayoutName::Logs] {
+                let layout = LAPTOP.layout(&cluster, name);
+                let frame = StageFrame::draw(&large.run, &cluster, &layout, Lang::En);
+                assert!(frame.moving.positions.is_empty(), "{protocol}");
+            }
+        }
+    }
+}
