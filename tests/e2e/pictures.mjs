@@ -10,11 +10,10 @@ import { STILLS } from "./pictures/stills.mjs";
 
 /** The scene and the language of each file. A scene takes an empty page and the language, and returns the file's content. */
 const PICTURES = {};
-for (const [file, scene] of Object.entries(STILLS)) {
+for (const [file, scene] of Object.entries({ ...STILLS, "demo.gif": recordDemo })) {
   PICTURES[file] = { scene, language: "en" };
   PICTURES[`zh/${file}`] = { scene, language: "zh" };
 }
-PICTURES["demo.gif"] = { scene: recordDemo, language: "en" };
 
 const [outputDirectory, ...requestedFiles] = process.argv.slice(2);
 if (!outputDirectory) throw new Error("the output directory is missing");

@@ -55,7 +55,7 @@ class Recording {
   }
 }
 
-export async function recordDemo(page) {
+export async function recordDemo(page, language) {
   await openSandbox(page, VIEWPORT);
   const recording = new Recording(page);
   const committed = verdict(page, "committed");
@@ -76,7 +76,8 @@ export async function recordDemo(page) {
   await recording.click("write-B");
   await recording.playUntil(pausedAtBlockedWrite);
   await recording.click("hold-time-out");
-  await recording.playUntil(page.getByTestId("status-line").filter({ hasText: "failed" }));
+  const failed = { en: "failed", zh: "失败" }[language];
+  await recording.playUntil(page.getByTestId("status-line").filter({ hasText: failed }));
   await recording.hold(ENDING_MS);
   return encodeGif(recording.frames);
 }
