@@ -217,6 +217,14 @@ fn check_opened_link(session: &Session, recipient: &TestUser) {
         let opened_id = opened.activity.task().map(|attempt| &attempt.task.id);
         assert_eq!(opened_id, Some(&attempt.task.id));
         assert_eq!(recipient.editor_text(), attempt.task.starter.program);
+    } else if shared
+        .opening_lecture()
+        .or(shared.closing_lecture())
+        .is_some()
+    {
+        // The link opens the lecture, or an idle cluster if that has no address.
+        let is_idle = opened.active.run().schedule().is_empty();
+        assert!(opened.opening_lecture().is_some() || is_idle);
     } else if let Some(slide) = shared.shown_position().and_then(|it| it.lecture_slide()) {
         match slide.content {
             // The link opens the lesson's step, which has captions of its own.
