@@ -100,8 +100,15 @@ impl Controller<'_> {
         let challenge = attempt.challenge();
         let start = challenge.start_time;
         let planned = challenge.scenario.schedule.iter();
-        let first_move = planned.filter(|entry| entry.at <= start).count();
+        let planned_at_start = planned.filter(|entry| entry.at == start).count();
         let active = &mut self.player.active_run;
+        // These include a move that has interrupted the replay to the start.
+        let earlier = active
+            .run()
+            .schedule()
+            .iter()
+            .filter(|entry| entry.at < start);
+        let first_move = earlier.count() + planned_at_start;
         if active.now() < start && !active.is_replaying() {
             active.seek(Seek::BeforeAction(first_move, start));
         }

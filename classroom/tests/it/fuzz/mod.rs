@@ -21,7 +21,10 @@ mod stored_work;
 mod values;
 mod workers;
 
+use quorate_classroom::lesson::state::LearnIntent;
+use quorate_core::ids::NodeId;
 use quorate_session::Intent;
+use quorate_sim::action::Action;
 use quorate_test_support::{par_map, tier};
 
 use corpus::Corpus;
@@ -130,4 +133,21 @@ fn random_sequences_do_not_panic_or_break_invariants() {
         intents += batch.len() as u64 * INTENTS_PER_SEED;
         println!("{intents} intents passed");
     }
+}
+
+#[test]
+fn move_during_the_replay_to_an_exercise_skips_no_planned_action() {
+    let start = Start {
+        query: [("lesson".to_owned(), "in-sync-replicas".to_owned())].into(),
+        link: None,
+        embedded: None,
+        reduced_motion: false,
+        has_classroom: true,
+    };
+    let mut driver = Driver::new(&start);
+    driver.run(Step::Intent(LearnIntent::StartExercise(8).into()));
+    assert!(driver.session.active_run().is_replaying());
+    driver.run(Step::Intent(Intent::ApplyAction(Action::Kill(NodeId(0)))));
+    let run = driver.session.active_run().run();
+    assert!(run.next_event_at() >= Some(run.position().at));
 }
