@@ -159,9 +159,11 @@ const stepPast = (page, time) =>
     }
   }, time);
 
-async function solveChallenge(page, lesson, { solution = [] }, number) {
+async function solveChallenge(page, lesson, { solution = [], tools }, number) {
   await openApp(page, `?lesson=${lesson}&challenge=${number}`);
-  await expectFitsInBothLanguages(page, `exercise ${number}`, [NODES_AND_CLIENTS]);
+  // The list of waiting messages takes the room of the clients, which such an exercise does not use.
+  const isAboutMessages = tools?.length === 1 && tools[0] === "messages";
+  await expectFitsInBothLanguages(page, `exercise ${number}`, [isAboutMessages ? NODES : NODES_AND_CLIENTS]);
   if (solution.length === 0) return;
   await scheduleActions(page, solution);
   for (const time of new Set(solution.map(({ at }) => at))) {
