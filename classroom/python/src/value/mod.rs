@@ -340,15 +340,11 @@ pub fn is_truthy(heap: &[Obj], val: &Val) -> bool {
         Val::Int(value) => *value != 0,
         Val::Float(value) => value.get() != 0.0,
         Val::Str(string) => !string.is_empty(),
-        // A generator is true even if it has no items left.
-        _ if matches!(
-            as_object(heap, val),
-            Some(Obj::List(_, ListKind::Generated))
-        ) =>
-        {
-            true
-        }
-        _ => length(heap, val) != Some(0),
+        _ => match as_object(heap, val) {
+            // A generator is true even if it has no items left.
+            Some(Obj::List(_, ListKind::Generated)) => true,
+            _ => length(heap, val) != Some(0),
+        },
     }
 }
 
