@@ -370,6 +370,8 @@ fn random_durations_can_be_scaled_shifted_rounded_and_capped() {
         ("math.ceil(random.random()) * 500", (500, 500)),
         ("100 + int(random.randint(0, 1)) * 500", (100, 600)),
         ("100 + int(random.random() * 3) * 100", (100, 300)),
+        ("300 * int(min(random.uniform(1, 3), 2))", (300, 600)),
+        ("300 * int(4 - max(random.uniform(1, 3), 2))", (300, 600)),
         ("min(random(10, 3000), 2000)", (10, 2000)),
         ("min(2000, random(10, 100))", (10, 100)),
         ("min(random(2000, 3000), 2000)", (2000, 2000)),
