@@ -6,7 +6,7 @@ use quorate_classroom::lecture::plain_pages::QuestionPage;
 use quorate_classroom::lecture::state::SlideIntent;
 use quorate_core::ids::{Micros, NodeId};
 use quorate_protocol_api::host::NodeStatus;
-use quorate_session::{Intent, Pane, Session};
+use quorate_session::{Announcement, BrowserEffect, Intent, Pane, Session};
 use quorate_sim::action::Action;
 use quorate_test_support::{millis, par_map, tier};
 use serde_json::{Value, json};
@@ -212,4 +212,15 @@ fn what_if_without_an_outcome_says_so() {
     user.dispatch(Intent::ApplyAction(Action::Manual(true)));
     click(&mut user);
     assert!(user.session.active_run().undecided_notice().is_some());
+}
+
+#[test]
+fn crash_is_announced_with_the_end_of_manual_mode() {
+    let mut user = present_manual_run();
+    let before = user.session.active_run().run().position().step;
+    user.dispatch(kill(2));
+    let events = user.session.active_run().run().position().step - before;
+    assert_eq!(events, 2);
+    let announcement = BrowserEffect::Announce(Announcement::LastEvents(2));
+    assert!(user.effects.contains(&announcement));
 }

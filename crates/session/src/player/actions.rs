@@ -349,19 +349,24 @@ impl Player {
         } else {
             actions.to_vec()
         };
+        let should_stay_manual =
+            self.active_run.run().is_manual() && !actions.contains(&Action::Manual(false));
         match self.perform(&actions) {
             Ok(notice) => {
                 if let Some(notice) = notice.or_else(|| self.warn_of_liars(&actions)) {
                     self.toasts.add(ToastKind::Info, notice, None);
                     self.toasts.tie_latest_to(self.active_run.context_id());
                 }
-                if self.active_run.run().is_manual() {
+                let is_manual = self.active_run.run().is_manual();
+                if is_manual {
                     self.active_run.play_click();
                 } else if is_experimenting {
                     self.play_to_result(&actions);
                 }
                 self.has_acted = true;
-                let announcement = Announcement::LastEvents(actions.len());
+                // A what-if leaves manual mode with an action of its own, which comes last.
+                let count = actions.len() + usize::from(should_stay_manual && !is_manual);
+                let announcement = Announcement::LastEvents(count);
                 self.effects.push(BrowserEffect::Announce(announcement));
                 true
             }
