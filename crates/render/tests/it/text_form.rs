@@ -87,6 +87,19 @@ fn bands_take_the_place_of_hidden_seats() {
 }
 
 #[test]
+fn payment_in_a_secret_chain_has_no_confirmations() {
+    let views = (1..20).map(|second| example("blockchain-double-spend", second * 1_000));
+    let secret: Vec<String> = views
+        .flat_map(|cluster| lines(&cluster, LayoutName::Chart))
+        .filter(|line| line.contains("hidden from other nodes") && line.contains("x = "))
+        .collect();
+    assert!(!secret.is_empty());
+    for line in secret {
+        assert!(!line.contains("confirmation"), "{line}");
+    }
+}
+
+#[test]
 fn layer_that_is_held_back_is_not_described() {
     for (id, at_ms, layer, words) in [
         ("raft-split-vote", 3_100, Layer::Terms, ", term 2, empty"),

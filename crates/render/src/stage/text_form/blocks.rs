@@ -81,6 +81,15 @@ fn describe_chain(
         let Some((_, payment)) = block.payment else {
             continue;
         };
+        // Blocks that no other node has seen confirm nothing.
+        if tip.is_secret {
+            phrases.push(msg!(
+                "text_form.chain.secret_payment",
+                payment = payment,
+                height = block.height
+            ));
+            continue;
+        }
         let state = match tree.confirmation_depth {
             Some(_) => msg!("blocks.confirmed", count = last.height + 1 - block.height),
             None if last.confirmed >= block.height => msg!("blocks.final"),
