@@ -159,11 +159,11 @@ const stepPast = (page, time) =>
     }
   }, time);
 
-async function solveChallenge(page, lesson, { solution = [], tools }, number) {
+async function solveChallenge(page, lesson, { solution = [] }, number) {
   await openApp(page, `?lesson=${lesson}&challenge=${number}`);
-  // The list of waiting messages takes the room of the clients, which such an exercise does not use.
-  const isAboutMessages = tools?.length === 1 && tools[0] === "messages";
-  await expectFitsInBothLanguages(page, `exercise ${number}`, [isAboutMessages ? NODES : NODES_AND_CLIENTS]);
+  // Five logs and the waiting messages take the room of the clients, which this exercise does not use.
+  const mustShow = lesson === "figure-8" ? NODES : NODES_AND_CLIENTS;
+  await expectFitsInBothLanguages(page, `exercise ${number}`, [mustShow]);
   if (solution.length === 0) return;
   await scheduleActions(page, solution);
   for (const time of new Set(solution.map(({ at }) => at))) {
