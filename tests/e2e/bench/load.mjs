@@ -68,10 +68,12 @@ const sampleVisit = (browser, baseURL, { url, ready, locale = "en-GB" }, { bitsP
     await session.send("Emulation.setCPUThrottlingRate", { rate: cpuSlowdown });
     await page.addInitScript(watchStartup, ready);
     await page.goto(url);
-    return page.evaluate(async () => ({
-      ...(await globalThis.startup),
-      firstPaint: performance.getEntriesByName("first-contentful-paint")[0]?.startTime,
-    }));
+    const startup = await page.evaluate(() => globalThis.startup);
+    // The entry appears only once the frame is on the screen, which for a plain page can be after `startup`.
+    const firstPaint = await page.waitForFunction(
+      () => performance.getEntriesByName("first-contentful-paint")[0]?.startTime,
+    );
+    return { ...startup, firstPaint: await firstPaint.jsonValue() };
   });
 
 /** Returns the time to interactive in milliseconds. Times out if the page waits for the network. */
