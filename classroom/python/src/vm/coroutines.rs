@@ -103,9 +103,10 @@ impl Vm<'_> {
             let code = self.program.code(frame.code);
             self.charge_scan(frame.vals.len());
             let live = code.live_slots[frame.pc as usize];
-            for slot in 0..code.slots.len().min(64) {
+            let tracked = &mut frame.vals[..code.slots.len().min(64)];
+            for (slot, val) in tracked.iter_mut().enumerate() {
                 if live >> slot & 1 == 0 {
-                    frame.vals[slot] = Val::Unbound;
+                    *val = Val::Unbound;
                 }
             }
         }

@@ -150,8 +150,8 @@ impl<'a> Vm<'a> {
             Instruction::BuildSet(count) => sets::new(self, frame.pop_many(count))?,
             Instruction::BuildDict(count) => {
                 let dict = self.allocate(Obj::Dict(Vec::new(), DictKind::Plain));
-                for pair in frame.pop_many(2 * count).chunks_exact(2) {
-                    index::set(self, &dict, pair[0].clone(), pair[1].clone())?;
+                for [key, value] in frame.pop_many(2 * count).as_chunks().0 {
+                    index::set(self, &dict, key.clone(), value.clone())?;
                 }
                 dict
             }

@@ -214,12 +214,10 @@ impl Driver {
     fn reload(&mut self) -> Vec<BrowserEffect> {
         // An embedded page saves no state before a reload.
         let saved = self.session.save_state(0.0);
-        let saved = Some(saved)
-            .filter(|_| self.start.embedded.is_none())
-            .map(|saved| {
-                let json = serde_json::to_string(&saved).expect("saved state serializes");
-                serde_json::from_str::<SavedState>(&json).expect("saved state deserializes")
-            });
+        let saved = self.start.embedded.is_none().then(|| {
+            let json = serde_json::to_string(&saved).expect("saved state serializes");
+            serde_json::from_str::<SavedState>(&json).expect("saved state deserializes")
+        });
         let (session, effects) = start_session(&self.start, &self.history, saved, &self.storage);
         self.session = session;
         effects

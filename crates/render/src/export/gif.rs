@@ -67,9 +67,10 @@ impl GifEncoder {
             pixels.len(),
             4 * usize::from(self.width) * usize::from(self.height)
         );
+        let (pixels, _) = pixels.as_chunks();
         let next: Vec<u8> = pixels
-            .chunks_exact(4)
-            .map(|p| self.palette_index(p[0], p[1], p[2]))
+            .iter()
+            .map(|&[red, green, blue, _alpha]| self.palette_index(red, green, blue))
             .collect();
         let mut frame = self.diff_frame(&next);
         frame.delay = duration_cs;
@@ -242,12 +243,8 @@ mod tests {
                 .expect("the frame decodes")
                 .expect("the frame exists");
             delays.push(next.delay);
-            for (index, pixel) in next
-                .buffer
-                .chunks_exact(4)
-                .enumerate()
-                .filter(|(_, p)| p[3] != 0)
-            {
+            let (pixels, _) = next.buffer.as_chunks::<4>();
+            for (index, pixel) in pixels.iter().enumerate().filter(|(_, p)| p[3] != 0) {
                 let (x, y) = (
                     index % usize::from(next.width),
                     index / usize::from(next.width),

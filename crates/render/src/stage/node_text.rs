@@ -90,7 +90,7 @@ impl NodePainter<'_> {
         let undecided = labels.write.as_ref().and_then(UnappliedWrite::label);
         let is_term_first =
             has_election && !matches!(look.fill, NodeFill::Undecided | NodeFill::UndecidedRival);
-        let vote = Some(&labels.vote).filter(|_| self.cluster.shows(Layer::Votes));
+        let vote = self.cluster.shows(Layer::Votes).then_some(&labels.vote);
         let mut remarks = [Some(&look.remark), vote].into_iter().flatten();
         let remark = remarks.find(|remark| !remark.is_empty());
         let remark = remark.map(|remark| self.note(remark));

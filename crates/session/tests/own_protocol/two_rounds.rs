@@ -262,7 +262,7 @@ impl TwoRounds {
             }
         } else if let Some(request) = round.write.request {
             // With `CountsEveryone`, the round stays open, so that an invariant can see its voters.
-            state.volatile.round = Some(round).filter(|_| self.defect == Defect::CountsEveryone);
+            state.volatile.round = (self.defect == Defect::CountsEveryone).then_some(round);
             out.emit(ProtocolEvent::WriteCommitted { command });
             out.respond(request, Response::Done { value: None });
         }

@@ -133,7 +133,7 @@ impl<'a> ChartBuilder<'a> {
         let command = request.outcome.command.to_spelled_out_arg();
         let plain = msg!("message.request", operation = command);
         let other_than_collector =
-            |node: NodeId| Some(node).filter(|_| Some(node) != self.collector_node());
+            |node: NodeId| (Some(node) != self.collector_node()).then_some(node);
         let via = traffic.contacted.and_then(other_than_collector);
         let tally = self.tally().map(|shown| &shown.tally);
         let waits_for_election = tally.is_some_and(|tally| tally.subject.is_election());

@@ -71,7 +71,7 @@ impl StoryBuilder {
             self.add_actors(place.story, message.key.to.into());
         }
         Cause {
-            topic: Some(topic).filter(|_| !is_background),
+            topic: (!is_background).then_some(topic),
             place,
             is_news: has_effect,
         }

@@ -366,7 +366,8 @@ fn notes(position: &CoursePosition, state: &PresentationState) -> Html {
     let lang = state.lang;
     // An unnumbered slide has no notes.
     let presented = position.lecture_position.as_ref();
-    let noted = Some(position).filter(|_| presented.is_none_or(|it| it.cover.is_none()));
+    let is_numbered = presented.is_none_or(|it| it.cover.is_none());
+    let noted = is_numbered.then_some(position);
     let slide = noted.and_then(CoursePosition::lecture_slide);
     let step = noted.and_then(CoursePosition::step);
     let notes = slide.map_or_else(|| step?.notes.as_ref(), Slide::notes);

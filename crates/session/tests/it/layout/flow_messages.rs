@@ -57,7 +57,7 @@ fn heartbeat_that_brings_a_commit_shows_its_value() {
     demo.write(0);
     let mut pills = Vec::new();
     for _ in 0..100 {
-        let shapes = next_frame(&mut demo).moving.picture.shapes.clone();
+        let shapes = next_frame(&mut demo).moving.picture.shapes;
         pills.extend(shapes.into_iter().filter_map(|shape| match shape {
             Shape::Text { text, .. } if text.starts_with("x = ") || text.starts_with("write") => {
                 Some(text)
