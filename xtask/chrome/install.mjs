@@ -1,6 +1,4 @@
 // Installs Chrome for Testing and its driver. Arguments: the version, the directory, and the file for their paths.
-//
-// The installer declares that it needs Node.js 22. Its library also runs on 18, but its command does not.
 
 import { writeFileSync } from "node:fs";
 import { install } from "@puppeteer/browsers";

@@ -73,35 +73,3 @@ fn build_example(sh: &Shell) -> Result<PathBuf> {
     trunk.arg("--dist").arg(&site).run()?;
     Ok(site)
 }
-
-#[cfg(test)]
-mod tests {
-    use std::fs;
-
-    use super::*;
-
-    /// No pull request runs the benchmarks or the screenshots, least of all with the oldest Node.js.
-    #[test]
-    fn scripts_avoid_common_functions_that_node_18_lacks() {
-        let too_new = [
-            ".toSorted(",
-            ".toReversed(",
-            ".toSpliced(",
-            ".groupBy(",
-            "Array.fromAsync(",
-            "Promise.withResolvers(",
-            "import.meta.dirname",
-            "import.meta.filename",
-        ];
-        let scripts = [dir(), paths::root().join("xtask")]
-            .into_iter()
-            .flat_map(|dir| paths::files_below(&dir, &["node_modules", "target"]).unwrap())
-            .filter(|file| file.extension().is_some_and(|it| it == "mjs"));
-        for script in scripts {
-            let source = fs::read_to_string(&script).unwrap();
-            for name in too_new {
-                assert!(!source.contains(name), "{} has {name}", script.display());
-            }
-        }
-    }
-}

@@ -113,17 +113,13 @@ impl PackageManager {
     }
 }
 
+/// The packages of most Linux distributions are too old, so none is suggested.
 pub const NODE: Requirement = Requirement {
-    name: "Node.js 18 or later with npm",
-    packages: &[
-        (Apt, "nodejs npm"),
-        (Dnf, "nodejs npm"),
-        (Homebrew, "node"),
-        (Winget, "OpenJS.NodeJS.LTS"),
-    ],
+    name: "Node.js 26 or later with npm (https://nodejs.org/en/download)",
+    packages: &[(Homebrew, "node"), (Winget, "OpenJS.NodeJS.LTS")],
     is_installed: |sh| {
         let version = programs::version(sh, "node").unwrap_or_default();
-        programs::major_version(&version) >= Some(18) && programs::exists("npm")
+        programs::major_version(&version) >= Some(26) && programs::exists("npm")
     },
 };
 

@@ -111,7 +111,7 @@ pub fn run(sh: &Shell, parts: &[Part]) -> Result<ExitCode> {
     let is_selected = |part| parts.contains(&part);
     if is_selected(Part::Lint) {
         tools::lint_components(sh)?;
-        // This may install Node.js, which must not overlap the pipeline's own installations.
+        // This may offer to install Node.js, which must not overlap the pipeline's own installations.
         tools::npm_tools(sh)?;
     }
     let lane = |phases: &[(Part, Phase)]| {

@@ -178,9 +178,7 @@ pub fn npm_project(sh: &Shell, project: &str, step_name: &str) -> Result<PathBuf
 pub fn npm_ci(sh: &Shell, project: &Path) -> Result<()> {
     let npm = programs::find("npm")?;
     let _dir = sh.push_dir(project);
-    let npm_ci = cmd!(sh, "{npm} ci --ignore-scripts --no-audit --no-fund");
-    // Hides the warning that Chrome's installer asks for a newer Node.js than it needs here.
-    Ok(npm_ci.arg("--loglevel=error").run()?)
+    Ok(cmd!(sh, "{npm} ci --ignore-scripts --no-audit --no-fund").run()?)
 }
 
 fn trunk_url(os: &str, arch: &str) -> String {

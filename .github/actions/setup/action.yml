@@ -1,5 +1,5 @@
 name: Set up
-description: Installs the Rust toolchain and restores the caches. xtask installs the other tools.
+description: Installs the Rust toolchain and Node.js, and restores the caches. xtask installs the other tools.
 
 runs:
   using: composite
@@ -7,6 +7,10 @@ runs:
     - name: Install the toolchain in rust-toolchain.toml
       shell: bash
       run: rustup toolchain install
+    - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce # v7.2.0
+      with:
+        node-version: 26
+        package-manager-cache: false
     - uses: Swatinem/rust-cache@6323deb102c322ba6fcbdcafc7e3dddab59af2b6 # v2.9.2
       with:
         cache-on-failure: true

@@ -301,7 +301,7 @@ test.describe("with compression", () => {
     await expect(page.locator("#boot-progress")).toBeHidden();
     const screens = (await page.evaluate(() => globalThis.loadingScreens)).filter(({ hidden }) => !hidden);
     const positions = screens.map(({ position }) => position);
-    expect(positions).toEqual([...positions].sort((a, b) => a - b));
+    expect(positions).toEqual(positions.toSorted((a, b) => a - b));
     expect(positions[0]).toBeLessThan(0.1);
     expect(positions.at(-1)).toBeGreaterThan(0.9);
     expect(screens[0].text).toMatch(/协议.*正在加载/);
