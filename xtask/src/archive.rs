@@ -13,6 +13,12 @@ use crate::paths;
 
 const CHECKSUMS: &str = include_str!("../checksums.txt");
 
+/// Returns the SHA-256 hash of `contents`, as `sha256sum` prints it.
+pub fn sha256_hex(contents: &[u8]) -> String {
+    let hash = Sha256::digest(contents);
+    hash.iter().map(|byte| format!("{byte:02x}")).collect()
+}
+
 pub struct Archive<'a> {
     url: &'a str,
     sha256: &'a str,
@@ -40,7 +46,7 @@ impl Archive<'_> {
     /// Verifies the downloaded `contents`, and only then unpacks their files directly into `dir`.
     pub fn unpack(&self, sh: &Shell, contents: &[u8], dir: &Path) -> Result<()> {
         let Archive { url, sha256 } = *self;
-        let actual = format!("{:x}", Sha256::digest(contents));
+        let actual = sha256_hex(contents);
         ensure!(
             actual == sha256,
             "checksum mismatch for {url}\n  expected SHA-256: {sha256}\n  received SHA-256: {actual}\n\
@@ -77,7 +83,7 @@ mod tests {
         });
         let archive = Archive {
             url: "https://example.com/tool.tar",
-            sha256: &format!("{:x}", Sha256::digest(&genuine)),
+            sha256: &sha256_hex(&genuine),
         };
         let bin = dir.path().join("bin");
 

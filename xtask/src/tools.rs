@@ -8,10 +8,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, ensure};
-use sha2::{Digest as _, Sha256};
 use xshell::{Shell, cmd};
 
-use crate::archive::Archive;
+use crate::archive::{Archive, sha256_hex};
 use crate::step::{optional_step, step};
 use crate::{paths, programs, system};
 
@@ -154,8 +153,8 @@ pub fn npm_tools(sh: &Shell) -> Result<PathBuf> {
 pub fn npm_project(sh: &Shell, project: &str, step_name: &str) -> Result<PathBuf> {
     let _dir = sh.push_dir(paths::root().join("xtask").join(project));
     system::install(sh, &[system::NODE])?;
-    let hash = Sha256::digest(sh.read_file("package-lock.json")?);
-    let root = paths::tool(project, &format!("{hash:.16x}"))?;
+    let hash = sha256_hex(&sh.read_binary_file("package-lock.json")?);
+    let root = paths::tool(project, &hash[..16])?;
     if !root.is_dir() {
         step(step_name, || {
             // npm does not lock its prefix, so install elsewhere and then move the result into place.
@@ -188,7 +187,11 @@ fn trunk_url(os: &str, arch: &str) -> String {
 }
 
 fn wasm_bindgen_url(version: &str, os: &str, arch: &str) -> String {
-    let host = release_host(os, arch);
+    let host = match (os, arch) {
+        // The musl build for this system has no pinned checksum.
+        ("linux", "aarch64") => "aarch64-unknown-linux-gnu".to_owned(),
+        _ => release_host(os, arch),
+    };
     format!("{WASM_BINDGEN_RELEASES}/{version}/wasm-bindgen-{version}-{host}.tar.gz")
 }
 

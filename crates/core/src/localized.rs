@@ -197,7 +197,7 @@ mod tests {
         let value = 7;
         let reason = msg!("op.write", command = Command::Write { key, value });
         let message = msg!("error.param", field = NodeSet::all(3), reason = reason);
-        let bytes = postcard::to_allocvec(&message).unwrap();
+        let bytes = postcard::to_vec(&message).unwrap();
         assert_eq!(postcard::from_bytes(&bytes), Ok(message));
     }
 
@@ -205,7 +205,7 @@ mod tests {
     fn plain_text_is_shown_as_written_also_after_serialization() {
         let reason = crate::text!("set {1, 2", "集合 {1, 2");
         let message = msg!("value.text", text = reason);
-        let bytes = postcard::to_allocvec(&message).unwrap();
+        let bytes = postcard::to_vec(&message).unwrap();
         for message in [message, postcard::from_bytes(&bytes).unwrap()] {
             assert_eq!(render(&message, Lang::En), "set {1, 2");
             assert_eq!(render(&message, Lang::Zh), "集合 {1, 2");

@@ -150,8 +150,8 @@ mod tests {
         let parsed: (NodeId, ClientId, Key) =
             serde_json::from_str(&json).expect("serialized ids parse");
         assert_eq!(parsed, (NodeId(0), ClientId(1), Key(2)));
-        let bytes = postcard::to_allocvec(&(NodeId(0), ClientId(1), Key(2)))
-            .expect("ids serialize to postcard");
+        let bytes =
+            postcard::to_vec(&(NodeId(0), ClientId(1), Key(2))).expect("ids serialize to postcard");
         assert_eq!(bytes, [0, 1, 2]);
     }
 
@@ -192,7 +192,7 @@ mod tests {
         ] {
             assert!(serde_json::from_str::<Micros>(text).is_err(), "{text}");
         }
-        let bytes = postcard::to_allocvec(&Micros(5)).expect("times serialize to postcard");
+        let bytes = postcard::to_vec(&Micros(5)).expect("times serialize to postcard");
         assert_eq!(postcard::from_bytes(&bytes), Ok(Micros(5)));
     }
 }

@@ -7,7 +7,12 @@ use smallvec::SmallVec;
 use crate::kind::SearchOp;
 use crate::states::StateId;
 
-type Bits = SmallVec<[u64; 2]>;
+type Bits = SmallVec<u64, 2>;
+
+/// Returns at least `len` bits, all of them clear.
+fn zeroed(len: usize) -> Bits {
+    std::iter::repeat_n(0, len.div_ceil(64)).collect()
+}
 
 /// The status of an open operation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -53,9 +58,9 @@ impl SearchState {
             state,
             force_visible: false,
             last_unobserved: false,
-            linearized: SmallVec::from_elem(0, width.div_ceil(64)),
-            flexible: SmallVec::from_elem(0, width.div_ceil(64)),
-            applied_optional: SmallVec::from_elem(0, optional.div_ceil(64)),
+            linearized: zeroed(width),
+            flexible: zeroed(width),
+            applied_optional: zeroed(optional),
         }
     }
 

@@ -227,7 +227,7 @@ mod tests {
     #[test]
     fn every_property_is_encoded_as_its_name() {
         for &id in PropertyId::ALL {
-            let bytes = postcard::to_stdvec(&id).expect("a property can be encoded");
+            let bytes = postcard::to_vec(&id).expect("a property can be encoded");
             assert_eq!(postcard::from_bytes(&bytes), Ok(id.as_str()));
             assert_eq!(postcard::from_bytes(&bytes), Ok(id));
         }
@@ -236,9 +236,9 @@ mod tests {
     #[test]
     fn own_property_survives_encoding_but_a_misspelled_one_does_not() {
         let id = PropertyId::Own("one_owner");
-        let bytes = postcard::to_stdvec(&id).expect("a property can be encoded");
+        let bytes = postcard::to_vec(&id).expect("a property can be encoded");
         assert_eq!(postcard::from_bytes(&bytes), Ok(id));
-        let bytes = postcard::to_stdvec("agrement").expect("a string can be encoded");
+        let bytes = postcard::to_vec("agrement").expect("a string can be encoded");
         assert!(postcard::from_bytes::<PropertyId>(&bytes).is_err());
     }
 

@@ -4,7 +4,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 pub fn to_bytes(message: &impl Serialize) -> Vec<u8> {
-    postcard::to_allocvec(message).expect("worker messages are serializable")
+    postcard::to_vec(message).expect("worker messages are serializable")
 }
 
 /// Decodes a message. Returns `None` if it is malformed or has trailing bytes.

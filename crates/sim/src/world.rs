@@ -43,7 +43,7 @@ pub struct SimNode<P: Protocol> {
     pub skew_permille: i16,
     /// The node's clock reading and the simulation time when the skew last changed.
     clock_base: (Micros, Micros),
-    pub timers: SmallVec<[ActiveTimer<P::Timer>; 4]>,
+    pub timers: SmallVec<ActiveTimer<P::Timer>, 4>,
     /// The events that came due while the node was paused, in order.
     pub(crate) deferred: Vec<QueuedEvent>,
     pub(crate) service: ServiceQueue,

@@ -86,7 +86,7 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
     /// Emits the successors for an actor's local events: timers, faults and client requests.
     fn emit_local_events(&mut self, actor: u8, sink: &mut impl SuccessorSink<Transition>) {
         let state_id = self.current.actors[usize::from(actor)];
-        let mut local_events: SmallVec<[(u32, Option<BudgetKind>); 8]> = SmallVec::new();
+        let mut local_events: SmallVec<(u32, Option<BudgetKind>), 8> = SmallVec::new();
         match &self.cache.actor_states.resolve(state_id).local {
             LocalState::Client(client) => {
                 if self.cache.clients.can_invoke(client) {
@@ -234,7 +234,7 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
                 .current
                 .fingerprint
                 .wrapping_add(self.fault_delta(faults));
-            let mut actors: SmallVec<[(u8, u32); 16]> = SmallVec::new();
+            let mut actors: SmallVec<(u8, u32), 16> = SmallVec::new();
             for actor in (0..node_count).filter(|actor| Some(*actor) != lagging) {
                 let cached_step = self
                     .cache

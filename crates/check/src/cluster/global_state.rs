@@ -76,13 +76,12 @@ pub(super) struct Successor<'a> {
 
 impl Successor<'_> {
     pub(super) fn write(&self, bytes: &mut Vec<u8>) {
-        let mut actors: SmallVec<[u32; 16]> = SmallVec::from_slice(&self.parent.actors);
+        let mut actors: SmallVec<u32, 16> = SmallVec::from(&self.parent.actors[..]);
         for &(actor, state_id) in self.actors {
             actors[usize::from(actor)] = state_id;
         }
         write_header(&actors, self.history, self.faults, bytes);
-        let mut in_flight: SmallVec<[(u32, u32); 48]> =
-            SmallVec::from_slice(&self.parent.in_flight);
+        let mut in_flight: SmallVec<(u32, u32), 48> = SmallVec::from(&self.parent.in_flight[..]);
         let find = |in_flight: &[(u32, u32)], id| {
             in_flight.binary_search_by_key(&id, |entry: &(u32, u32)| entry.0)
         };

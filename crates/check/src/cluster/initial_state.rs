@@ -134,7 +134,7 @@ impl<P: Protocol> Cluster<P, ScriptedClients> {
     ) -> NodeLocalState<P> {
         let tick = self.cache.tick;
         let to_ticks = |duration: Micros| tick.map_or(0, |tick| (duration.0 / tick.0) as u16);
-        let mut timers: SmallVec<[ArmedTimer<P::Timer>; 4]> = SmallVec::new();
+        let mut timers: SmallVec<ArmedTimer<P::Timer>, 4> = SmallVec::new();
         for timer in &sim_node.timers {
             let remaining = timer.due.saturating_sub(timer_clock);
             timers.push(ArmedTimer {

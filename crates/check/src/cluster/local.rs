@@ -62,7 +62,7 @@ impl<P: Protocol> NodeLocalState<P> {
 pub(super) struct RunningNode<P: Protocol> {
     pub volatile: P::Volatile,
     /// The active timers, sorted by timer.
-    pub timers: SmallVec<[ArmedTimer<P::Timer>; 4]>,
+    pub timers: SmallVec<ArmedTimer<P::Timer>, 4>,
     pub paused: bool,
     /// Elapsed time in ticks; always 0 in an untimed model.
     pub clock: u32,

@@ -110,7 +110,7 @@ struct TrackedWrite {
     peak_holders: NodeSet,
     replaced_by: Option<Command>,
     /// The slots in which nodes have stored the write. A retry can add a second one.
-    placements: SmallVec<[Placement; 1]>,
+    placements: SmallVec<Placement, 1>,
     /// Present once the write has a version, in a protocol without slots.
     version: Option<VersionState>,
     /// See [`FateRecord::was_reverted`].

@@ -17,7 +17,7 @@ use crate::predicates::is_same_value;
 pub(super) struct FactHistory {
     acceptances: Acceptances,
     /// The values chosen for each recent slot, in order. More than one violates agreement.
-    chosen: BoundedMap<SmallVec<[Choice; 1]>>,
+    chosen: BoundedMap<SmallVec<Choice, 1>>,
     /// The identity of the first entry decided in each slot, and the node that decided it.
     identities: SlotArchive<(NodeId, EntryId)>,
     leader_logs: LeaderLogs,
@@ -63,7 +63,7 @@ impl FactHistory {
         let acceptors = self.acceptances.count(protocol, acceptor, proposal)?;
         let choice = Choice { value, acceptors };
         let Some(choices) = self.chosen.get_mut(slot) else {
-            self.chosen.insert(slot, SmallVec::from_buf([choice]));
+            self.chosen.insert(slot, SmallVec::from([choice]));
             return None;
         };
         choices.push(choice);

@@ -90,8 +90,8 @@ pub fn encode_tree(tree: &BranchTree) -> String {
         active: tree.active as u8,
     };
     let bytes = match &tree.setup.initial_state {
-        Some(initial_state) => postcard::to_allocvec(&(FORMAT, packed, initial_state)),
-        None => postcard::to_allocvec(&(FORMAT, packed)),
+        Some(initial_state) => postcard::to_vec(&(FORMAT, packed, initial_state)),
+        None => postcard::to_vec(&(FORMAT, packed)),
     };
     encode_base64(bytes.expect("postcard can serialize every run"))
 }
