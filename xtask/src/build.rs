@@ -94,6 +94,8 @@ pub fn release(sh: &Shell, args: &Args) -> Result<()> {
         .arg(&dist);
     step("Release build", || {
         trunk.run()?;
+        // Some hosts hide such a file, and the service worker could then cache nothing.
+        sh.remove_path(dist.join(".trunk-lock"))?;
         split::run(sh, &dist)?;
         service_worker::add_content_hashes(sh, &dist)?;
         add_security_policy(sh)?;

@@ -96,22 +96,25 @@ fn minify(sh: &Shell, script: &str) -> Result<String> {
 /// Publishes the script and the main module under a common content hash, and points the preload
 /// links in `index.html` to them.
 fn replace_trunk_output(sh: &Shell, dist: &Path, script: &str, module: &[u8]) -> Result<()> {
-    let files = sh.read_dir(dist)?;
-    let mut names = files.iter().map(|path| paths::file_name(path));
-    let old_stem = names
-        .find_map(|name| Some(name.strip_suffix(MODULE_SUFFIX)?.to_owned()))
-        .context("Trunk wrote no wasm module")?;
     let contents = [script.as_bytes(), module].concat();
     let script_name = hashed_name(&format!("{BINARY}.js"), &contents);
     let new_stem = script_name.trim_end_matches(".js");
 
-    for (suffix, contents) in [(".js", script.as_bytes()), (MODULE_SUFFIX, module)] {
-        sh.remove_path(dist.join(format!("{old_stem}{suffix}")))?;
-        sh.write_file(dist.join(format!("{new_stem}{suffix}")), contents)?;
-    }
+    let files = sh.read_dir(dist)?;
     let index = dist.join("index.html");
-    let html = sh.read_file(&index)?;
-    Ok(sh.write_file(index, html.replace(&old_stem, new_stem))?)
+    let mut html = sh.read_file(&index)?;
+    for (suffix, contents) in [(".js", script.as_bytes()), (MODULE_SUFFIX, module)] {
+        // Trunk gives each of the two files its own hash.
+        let mut names = files.iter().map(|path| paths::file_name(path));
+        let old_name = names
+            .find(|name| name.starts_with(BINARY) && name.ends_with(suffix))
+            .with_context(|| format!("Trunk wrote no {BINARY}*{suffix}"))?;
+        let new_name = format!("{new_stem}{suffix}");
+        sh.remove_path(dist.join(&old_name))?;
+        sh.write_file(dist.join(&new_name), contents)?;
+        html = html.replace(&old_name, &new_name);
+    }
+    Ok(sh.write_file(index, html)?)
 }
 
 #[cfg(test)]
@@ -123,9 +126,9 @@ mod tests {
         let dist = tempfile::tempdir().unwrap();
         let sh = Shell::new().unwrap();
         sh.change_dir(dist.path());
-        sh.write_file("page-1.js", "old").unwrap();
-        sh.write_file("page-1_bg.wasm", "old").unwrap();
-        sh.write_file("index.html", "page-1.js page-1_bg.wasm")
+        sh.write_file("quorate-page-1.js", "old").unwrap();
+        sh.write_file("quorate-page-2_bg.wasm", "old").unwrap();
+        sh.write_file("index.html", "quorate-page-1.js quorate-page-2_bg.wasm")
             .unwrap();
 
         replace_trunk_output(&sh, dist.path(), script, module).unwrap();

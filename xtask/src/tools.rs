@@ -16,8 +16,8 @@ use crate::{paths, programs, system};
 
 pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
 
-/// Later versions need a newer compiler than the one in rust-toolchain.toml.
-const TRUNK_VERSION: &str = "0.21.14";
+/// When upgrading, update `checksums.txt`.
+const TRUNK_VERSION: &str = "0.22.1";
 
 const TRUNK_RELEASES: &str = "https://github.com/trunk-rs/trunk/releases/download";
 const WASM_BINDGEN_RELEASES: &str =
@@ -141,7 +141,7 @@ pub fn wasm_split(sh: &Shell) -> Result<PathBuf> {
 /// Installs the packages that are locked in `xtask/npm`:
 ///
 /// - `wasm-opt`, because Debian's Binaryen is too old for the compiler's output.
-/// - `terser`, because Trunk's minifier cannot parse wasm-bindgen's script.
+/// - `terser`, for the script of the split module, which does not pass through Trunk.
 /// - `biome`, which formats and lints the CSS and JavaScript.
 pub fn npm_tools(sh: &Shell) -> Result<PathBuf> {
     let root = npm_project(sh, "npm", "Install wasm-opt, terser and Biome")?;

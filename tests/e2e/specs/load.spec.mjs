@@ -53,6 +53,11 @@ test("the app starts under a sub-path and fetches each file once", async ({ page
   expect(assets).toEqual([...new Set(assets)]);
 });
 
+test("the service worker can serve each file of the app", async () => {
+  const unhashed = (await siteFiles()).filter((name) => !HASHED_NAME.test(name));
+  expect(unhashed.toSorted()).toEqual(["index.html", "sw.js"]);
+});
+
 for (const [locale, message] of [
   ["en-GB", "could not start"],
   ["zh-CN", "无法启动"],
