@@ -39,7 +39,7 @@ const sized = (bytes) => [...number(bytes.length), ...bytes];
 const NAME_SECTION = Buffer.from(sized(Buffer.from("name")));
 
 function* sections(module) {
-  for (let start = HEADER_BYTES; start < module.length; ) {
+  for (let start = HEADER_BYTES; start < module.length;) {
     const { contents, end } = readSized(module, start + 1);
     yield { id: module[start], contents, bytes: module.subarray(start, end) };
     start = end;
@@ -47,7 +47,7 @@ function* sections(module) {
 }
 
 function* functionBodies(code) {
-  for (let start = readNumber(code, 0).end; start < code.length; ) {
+  for (let start = readNumber(code, 0).end; start < code.length;) {
     const { contents, end } = readSized(code, start);
     yield contents;
     start = end;

@@ -149,7 +149,7 @@ async function scheduleActions(page, solution) {
 /** Steps forward until the run has passed `time`, or has no further event. */
 const stepPast = (page, time) =>
   page.getByTestId("run").evaluate(async ({ dataset }, time) => {
-    for (let step; step !== dataset.step && Number(dataset.timeUs) <= time; ) {
+    for (let step; step !== dataset.step && Number(dataset.timeUs) <= time;) {
       step = dataset.step;
       for (let count = 0; count < 3; count++) {
         document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "ArrowRight", bubbles: true }));
