@@ -3,19 +3,37 @@
 import AxeBuilder from "@axe-core/playwright";
 import { expect, waitForStableLayout } from "./app.mjs";
 
+const LABEL_IN_NAME = "label-content-name-mismatch";
 const AXE_OPTIONS = {
   runOnly: { type: "tag", values: ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"] },
   // Voice control users address a control by its visible label.
-  rules: { "label-content-name-mismatch": { enabled: true } },
+  rules: { [LABEL_IN_NAME]: { enabled: true } },
 };
+
+/**
+ * Returns whether an element is a node or a client whose accessible name opens with its drawn name.
+ *
+ * axe takes all text in a button for its label, which here would include the value and the notes.
+ */
+function isEndpointWithItsName(element) {
+  if (!element.matches("[data-endpoint]")) return false;
+  const firstClause = (text) => text.split(/[,:，：]/)[0].trim();
+  const drawn = firstClause(element.querySelector("text").textContent);
+  return ` ${firstClause(element.ariaLabel)}`.endsWith(` ${drawn}`);
+}
 
 /** Asserts that the page violates no WCAG 2 A or AA rule. */
 export async function expectAccessible(page) {
   // Contrast is wrong while an element fades in.
   await waitForStableLayout(page);
   const { violations } = await new AxeBuilder({ page }).options(AXE_OPTIONS).analyze();
-  const descriptions = violations.map(
-    ({ id, help, nodes }) => `${id}: ${help} (${nodes.map((node) => node.target.join(" ")).join(", ")})`,
-  );
+  const descriptions = [];
+  for (const { id, help, nodes } of violations) {
+    for (const { target } of nodes) {
+      const selector = target.join(" ");
+      if (id === LABEL_IN_NAME && (await page.locator(selector).evaluate(isEndpointWithItsName))) continue;
+      descriptions.push(`${id}: ${help} (${selector})`);
+    }
+  }
   expect(descriptions, "accessibility violations").toEqual([]);
 }
