@@ -134,7 +134,10 @@ test("two tabs keep each other's program and lecture notes", SOAK, async ({ page
     await clickMenuItem(tab, "lectures");
     await tab.getByTestId("slide-notes").fill(`Notes of the ${name} tab`);
   }
-  for (const tab of Object.values(tabs)) await tab.getByTestId("slide-notes").blur();
+  await page.getByTestId("slide-notes").blur();
+  // A write to storage reaches another tab's process a moment later. A person cannot switch tabs that fast.
+  await tabs.second.waitForFunction(() => localStorage.getItem("quorate-lectures").includes("Notes of the first tab"));
+  await tabs.second.getByTestId("slide-notes").blur();
   await expectText(tabs.second.getByTestId("lecture-conflict"), "saved in a copy");
 
   // Both survive the end of the visit.
