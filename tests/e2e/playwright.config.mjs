@@ -30,6 +30,7 @@ export default defineConfig({
       name: "firefox",
       testMatch: FIREFOX_SPEC,
       // This channel drives an unpatched Firefox through WebDriver BiDi.
+      // From version 1.65, Playwright sends a command that Firefox ESR 153 lacks.
       use: { browserName: "firefox", channel: "moz-firefox", launchOptions: firefoxOptions() },
     },
   ],
