@@ -62,12 +62,14 @@ pub fn task_solution(file_stem: &str) -> String {
     lines.join("\n")
 }
 
-/// Returns the file of a task `endless`, for which grading the solution of `durability` takes minutes.
+/// Returns the file of a task `endless`, for which grading the solution of `durability` takes many seconds.
 pub fn endless_task() -> String {
     let mut task = parse_json(&read(repo_path("static/tasks/01-durability.json")));
     task["id"] = "endless".into();
     for check in task["checks"].as_array_mut().expect("it has checks") {
         check["runs"] = 100_000.into();
+        // With the default work limit, a fast machine finishes within a second.
+        check["max_events"] = 2_000_000.into();
     }
     task.to_string()
 }
