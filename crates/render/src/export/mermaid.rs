@@ -77,11 +77,13 @@ fn message_statements(
             ArrowState::InFlight => ")",
         };
         let text = format!("{}{line}{head}{}", id(arrow.from), id(arrow.to));
-        if !arrows.contains(&text) {
+        let known = arrows.iter().position(|other| *other == text);
+        let index = known.unwrap_or_else(|| {
             arrows.push(text);
-        }
+            arrows.len() - 1
+        });
         if group.counts(arrow) {
-            last_counted = arrows.len() - 1;
+            last_counted = last_counted.max(index);
         }
     }
     let [label, full_label] = [&group.label, &shown.row.text()].map(|text| render(text, lang));

@@ -1,7 +1,7 @@
 //! The rows for writes, elections and partitions.
 
 use quorate_core::i18n::{Lang, render};
-use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_protocol_api::params::ParamValue;
 use quorate_protocol_api::tally::TallyOutcome;
 use quorate_protocol_api::view_model::RoleKind;
@@ -294,6 +294,33 @@ fn large_cluster_groups_the_lifelines_of_each_side() {
         "Note over n1,n3: 16 of 31: committed",
     ] {
         assert!(text.contains(line), "{line} is not in\n{text}");
+    }
+}
+
+#[test]
+fn mermaid_states_the_votes_on_an_arrow_that_has_arrived() {
+    // The followers share a lifeline, so the lost vote is first, last or between those that arrive.
+    for lost in (1..31).map(NodeId) {
+        let mut run = settled_run("vote", 31);
+        let cut = Action::Cut {
+            from: Endpoint::Node(lost),
+            to: Endpoint::Node(NodeId(0)),
+            both: false,
+        };
+        act(&mut run, cut);
+        write(&mut run);
+        advance_ms(&mut run, 300);
+        let text = export(
+            &run,
+            ExportFormat::Sequence,
+            RenderOptions::up_to_cursor(&run, Lang::En),
+        );
+        let lines_with = |part| Vec::from_iter(text.lines().filter(|line| line.contains(part)));
+        assert_eq!(lines_with("--xn1: Yes").len(), 1, "{text}");
+        let [counted] = lines_with("+ own")[..] else {
+            panic!("the votes are not stated once in\n{text}");
+        };
+        assert!(counted.contains("-->>n1"), "{text}");
     }
 }
 
