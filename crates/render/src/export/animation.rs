@@ -7,9 +7,9 @@ use quorate_core::ids::Micros;
 use quorate_run::probe::{Diagnosis, ProbeCacheKey, diagnose};
 use quorate_run::{Deadline, Run};
 use quorate_sim::scenario::file::Caption;
-use quorate_view::diagnosed_cluster_view;
-use quorate_view::is_caption_outdated;
 use quorate_view::pace::{Frame, Pace, Track, reading_ms};
+use quorate_view::spotlight::UserChoice;
+use quorate_view::{ClusterView, cluster_view_showing, is_caption_outdated};
 
 use super::TimeSpan;
 use super::options::ExportContext;
@@ -79,6 +79,15 @@ impl Animation {
         self.captions.iter().rfind(|caption| caption.at <= now)
     }
 
+    fn cluster(&self, diagnosis: &Diagnosis) -> ClusterView {
+        // The chosen request and the next recipient belong to the page's cursor, not to other moments of the run.
+        let choice = UserChoice {
+            node: self.context.choice.node,
+            ..UserChoice::default()
+        };
+        cluster_view_showing(&self.run, Some(diagnosis), choice)
+    }
+
     fn draw(&self, diagnosis: &Diagnosis) -> Picture {
         let mut captions = self.captions.iter();
         let kind = if captions.all(|caption| self.text_of(caption).is_empty()) {
@@ -99,7 +108,7 @@ impl Animation {
         } = self.context;
         stage::picture(
             &self.run,
-            diagnosed_cluster_view(&self.run, Some(diagnosis)),
+            self.cluster(diagnosis),
             layout,
             lang,
             kind,
@@ -126,7 +135,7 @@ impl Animation {
         let times = self.captions.iter().map(|caption| caption.at);
         let limit = times.filter(|at| *at > now).fold(self.span.to, Micros::min);
         let track = Track {
-            cluster: &diagnosed_cluster_view(&self.run, Some(diagnosis)),
+            cluster: &self.cluster(diagnosis),
             run: &mut self.run,
         };
         let frame = Frame {

@@ -1,4 +1,4 @@
-//! The pace of exported animations.
+//! The pace and the frames of exported animations.
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{Micros, NodeId};
@@ -28,8 +28,17 @@ fn one_write() -> Scenario {
 }
 
 fn frames(scenario: &Scenario, to: Micros, captions: &[Caption]) -> Vec<AnimationFrame> {
+    frames_showing(scenario, to, captions, UserChoice::default())
+}
+
+fn frames_showing(
+    scenario: &Scenario,
+    to: Micros,
+    captions: &[Caption],
+    choice: UserChoice,
+) -> Vec<AnimationFrame> {
     let context = ExportContext {
-        choice: UserChoice::default(),
+        choice,
         lang: Lang::En,
         theme: Theme::Light,
         layout: LayoutName::Ring,
@@ -88,5 +97,22 @@ fn caption_can_be_read_and_dims_at_the_next_action() {
         });
         let is_dimmed = color.unwrap() == ColorToken::Muted;
         assert_eq!(is_dimmed, frame.at >= millis(100), "{:?}", frame.at);
+    }
+}
+
+#[test]
+fn frames_show_the_count_of_the_selected_node() {
+    let scenario = catalog::default_for_protocol("pbft");
+    for node in (0..4).map(NodeId) {
+        let choice = UserChoice {
+            node: Some(node),
+            ..UserChoice::default()
+        };
+        let frames = frames_showing(&scenario, millis(300), &[], choice);
+        let count = format!("Node {} got 3 of 4", node.display_number());
+        let is_count =
+            |shape: &Shape| matches!(shape, Shape::Text { text, .. } if text.starts_with(&count));
+        let last = frames.last().unwrap();
+        assert!(last.picture.shapes.iter().any(is_count), "{count}");
     }
 }
