@@ -9,8 +9,8 @@ use quorate_core::{key, msg};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_session::Intent;
 use quorate_sim::action::{Action, MessageKey};
-use quorate_view::NodeDetail;
-use quorate_view::manual::{
+use quorate_view::stage::NodeDetail;
+use quorate_view::stage::manual::{
     ManualView, PausedTimer, WaitingBroadcast, WaitingMessage, describe_delivery,
 };
 use yew::prelude::*;

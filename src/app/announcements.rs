@@ -10,7 +10,7 @@ use quorate_core::msg;
 use quorate_render::stage::TextForm;
 use quorate_session::suggestion::Suggestion;
 use quorate_session::{Announcement, Selection};
-use quorate_view::{message_detail, retained_event};
+use quorate_view::diagram::{message_detail, retained_event};
 use yew::prelude::*;
 
 use super::App;

@@ -4,7 +4,7 @@ use quorate_core::i18n::t;
 use quorate_core::key;
 use quorate_session::badge::Badge;
 use quorate_session::{Intent, MenuId, Panel, View};
-use quorate_view::cluster_sizes::ClusterSizes;
+use quorate_view::stage::cluster_sizes::ClusterSizes;
 use yew::prelude::*;
 
 use super::App;

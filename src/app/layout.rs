@@ -5,7 +5,7 @@
 
 use quorate_session::{PointerMode, View};
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::Layer;
+use quorate_view::stage::Layer;
 use yew::prelude::*;
 
 use super::{App, late};

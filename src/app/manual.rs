@@ -1,7 +1,7 @@
 //! Where the page offers manual mode.
 
 use quorate_session::{Selection, View};
-use quorate_view::manual::ManualView;
+use quorate_view::stage::manual::ManualView;
 use yew::prelude::*;
 
 use super::App;

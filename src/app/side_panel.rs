@@ -5,8 +5,9 @@ use quorate_core::key;
 use quorate_render::export::flowchart::flowchart;
 use quorate_session::extension::PanelDefault;
 use quorate_session::{Intent, Panel, Selection, Tool, View};
-use quorate_view::details::{message_contents, node_state};
-use quorate_view::{Layer, message_detail};
+use quorate_view::diagram::message_detail;
+use quorate_view::facts::details::{message_contents, node_state};
+use quorate_view::stage::Layer;
 use yew::prelude::*;
 
 use super::App;

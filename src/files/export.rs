@@ -10,7 +10,7 @@ use quorate_render::export::options::{ExportContext, ExportKind, ExportOptions};
 use quorate_session::Session;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::Caption;
-use quorate_view::ClusterView;
+use quorate_view::stage::ClusterView;
 
 use super::preview::ExportContent;
 use crate::app::late;

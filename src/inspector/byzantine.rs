@@ -10,7 +10,7 @@ use quorate_core::{key, msg};
 use quorate_session::Intent;
 use quorate_session::input::commands::suggested_twin_peers;
 use quorate_sim::action::Action;
-use quorate_view::{ClusterView, NodeDetail};
+use quorate_view::stage::{ClusterView, NodeDetail};
 use yew::prelude::*;
 
 use crate::context::{Button, use_app_context};

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorate_core::i18n::{format_command, render, render_capitalized, t};
 use quorate_core::{key, msg};
 use quorate_protocol_api::view_model::ProtocolInfo;
-use quorate_view::ClientDetail;
+use quorate_view::stage::ClientDetail;
 use yew::prelude::*;
 
 use super::request_form::RequestForm;

@@ -3,7 +3,7 @@
 use quorate_core::i18n::{Lang, TextKey, render, t};
 use quorate_core::key;
 use quorate_protocol_api::fields::InspectorField;
-use quorate_view::contents::NodeState;
+use quorate_view::facts::contents::NodeState;
 use yew::prelude::*;
 
 /// Renders a node's persistent and volatile variables in separate sections.

@@ -5,7 +5,7 @@ use quorate_core::ids::Endpoint;
 use quorate_core::{key, msg};
 use quorate_session::Intent;
 use quorate_sim::action::{Action, LinkOverride};
-use quorate_view::LinkFault;
+use quorate_view::facts::LinkFault;
 use yew::prelude::*;
 
 use crate::context::{Button, use_app_context};

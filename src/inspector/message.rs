@@ -6,8 +6,9 @@ use quorate_core::ids::Micros;
 use quorate_core::{key, msg};
 use quorate_session::Intent;
 use quorate_sim::action::Action;
-use quorate_view::contents::MessageContents;
-use quorate_view::{DeliveryStatus, LossReason, MessageDetail};
+use quorate_view::diagram::MessageDetail;
+use quorate_view::facts::contents::MessageContents;
+use quorate_view::facts::{DeliveryStatus, LossReason};
 use yew::prelude::*;
 
 use super::fields::field_list;

@@ -20,9 +20,10 @@ use quorate_core::ids::Micros;
 use quorate_core::{key, msg};
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_session::{PointerMode, Selection};
-use quorate_view::contents::{MessageContents, NodeState};
+use quorate_view::diagram::MessageDetail;
+use quorate_view::facts::contents::{MessageContents, NodeState};
+use quorate_view::stage::ClusterView;
 use quorate_view::wording::Tone;
-use quorate_view::{ClusterView, MessageDetail};
 use yew::prelude::*;
 
 use crate::context::use_app_context;

@@ -9,8 +9,8 @@ use quorate_protocol_api::host::NodeStatus;
 use quorate_session::Intent;
 use quorate_session::input::commands::toggle_refusal;
 use quorate_sim::action::Action;
-use quorate_view::contents::NodeState;
-use quorate_view::{ClusterView, NodeDetail};
+use quorate_view::facts::contents::NodeState;
+use quorate_view::stage::{ClusterView, NodeDetail};
 use yew::prelude::*;
 
 use super::byzantine::ByzantinePanel;

@@ -3,7 +3,7 @@
 use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::{key, msg};
 use quorate_session::{Intent, PointerMode, Selection};
-use quorate_view::ClusterView;
+use quorate_view::stage::ClusterView;
 use yew::prelude::*;
 
 use crate::context::Button;

@@ -3,7 +3,7 @@
 
 use quorate_core::i18n::t;
 use quorate_core::key;
-use quorate_view::ReceivedValues;
+use quorate_view::stage::ReceivedValues;
 use yew::prelude::*;
 
 use crate::context::use_app_context;

@@ -4,8 +4,9 @@ use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::ids::NodeId;
 use quorate_core::key;
 use quorate_protocol_api::tally::Requirement;
+use quorate_view::facts::TallyView;
 use quorate_view::outcome::VoterState;
-use quorate_view::{ClusterView, NodeDetail, TallyView};
+use quorate_view::stage::{ClusterView, NodeDetail};
 use yew::prelude::*;
 
 use super::tone_class;

@@ -3,7 +3,7 @@
 use gloo::timers::callback::Timeout;
 use quorate_core::{key, msg};
 use quorate_session::Intent;
-use quorate_view::sequence::Detail;
+use quorate_view::diagram::sequence::Detail;
 use yew::prelude::*;
 
 use super::SequenceHandle;

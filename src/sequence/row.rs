@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use quorate_render::sequence::{Columns, HEADER_HEIGHT, ROW_HEIGHT, row_top};
 use quorate_session::Intent;
-use quorate_view::sequence::{ArrowState, Fold, NoteKind, RowContent, ShownRow};
+use quorate_view::diagram::sequence::{ArrowState, Fold, NoteKind, RowContent, ShownRow};
 use yew::prelude::*;
 
 use super::SequenceHandle;

@@ -6,7 +6,7 @@ use quorate_core::{key, msg};
 use quorate_protocol_api::params::{NO, ParamKind, ParamSpec, ParamValue, YES};
 use quorate_protocol_api::view_model::UnsafeSetting;
 use quorate_session::Intent;
-use quorate_view::cluster_sizes::NODES_PARAM;
+use quorate_view::stage::cluster_sizes::NODES_PARAM;
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 

@@ -5,7 +5,7 @@ use quorate_core::key;
 use quorate_protocol_api::definition::MenuPlace;
 use quorate_run::registry;
 use quorate_session::{Intent, MenuId};
-use quorate_view::protocol_choices::{ProtocolChoice, protocol_choices};
+use quorate_view::stage::protocol_choices::{ProtocolChoice, protocol_choices};
 use yew::prelude::*;
 
 use crate::context::{AppContext, Button};

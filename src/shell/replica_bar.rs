@@ -9,7 +9,7 @@ use quorate_protocol_api::placement::keys_label;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_session::{Intent, Session, Simulation, View};
 use quorate_sim::action::Action;
-use quorate_view::shards::ShardView;
+use quorate_view::stage::shards::ShardView;
 use yew::prelude::*;
 
 use crate::context::{AppContext, Button};

@@ -4,7 +4,7 @@ use quorate_core::i18n::render;
 use quorate_core::key;
 use quorate_core::op::RequestId;
 use quorate_session::{Intent, Panel};
-use quorate_view::request_row::{EntryTone, RequestRow};
+use quorate_view::spotlight::request_row::{EntryTone, RequestRow};
 use yew::prelude::*;
 
 use crate::context::{Button, use_app_context};

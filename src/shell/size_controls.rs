@@ -3,7 +3,7 @@
 use quorate_core::i18n::render;
 use quorate_core::msg;
 use quorate_session::Intent;
-use quorate_view::cluster_sizes::{ClusterSizes, SizeStepper};
+use quorate_view::stage::cluster_sizes::{ClusterSizes, SizeStepper};
 use yew::prelude::*;
 
 use crate::context::use_app_context;

@@ -4,7 +4,7 @@ use quorate_core::ids::{Endpoint, NodeId};
 use quorate_render::layout::StageLayout;
 use quorate_render::stage::{GroupOwner, ShapeGroup, TextForm};
 use quorate_session::Selection;
-use quorate_view::ClusterView;
+use quorate_view::stage::ClusterView;
 use yew::prelude::*;
 
 use super::endpoint_button::{EndpointButton, endpoint_key};

@@ -8,7 +8,7 @@ use quorate_render::layout::{Arrangement, StageLayout};
 use quorate_render::stage::Foreground;
 use quorate_render::viewport::Viewport;
 use quorate_session::Selection;
-use quorate_view::ClusterView;
+use quorate_view::stage::ClusterView;
 use web_sys::{HtmlCanvasElement, HtmlElement};
 use yew::prelude::*;
 

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use quorate_render::stage::{LogTable, TextForm};
-use quorate_view::ClusterView;
+use quorate_view::stage::ClusterView;
 use yew::prelude::*;
 
 use super::view::StageViewProps;

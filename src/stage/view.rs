@@ -13,7 +13,7 @@ use quorate_render::stage::{
 use quorate_run::MessageId;
 use quorate_session::Selection;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::ClusterView;
+use quorate_view::stage::ClusterView;
 use yew::prelude::*;
 
 use super::client_buttons::{ClientButtons, ClientRequests};

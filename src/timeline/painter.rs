@@ -7,8 +7,8 @@ use quorate_render::diagram::spacetime::Lifelines;
 use quorate_render::diagram::timescale::TimeWindow;
 use quorate_render::geometry::Point;
 use quorate_run::Run;
-use quorate_view::pace::horizon;
-use quorate_view::{TimelineMarker, condensed_timeline};
+use quorate_view::diagram::{TimelineMarker, condensed_timeline};
+use quorate_view::playback::pace::horizon;
 use web_sys::{Element, HtmlElement};
 
 use super::horizontal_mover::HorizontalMover;

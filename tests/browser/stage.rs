@@ -13,7 +13,7 @@ use quorate_session::Selection;
 use quorate_session::active_run::sandbox;
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::{ClusterView, cluster_view};
+use quorate_view::stage::{ClusterView, cluster_view};
 use wasm_bindgen_test::wasm_bindgen_test;
 use yew::prelude::*;
 

@@ -12,7 +12,7 @@ use quorate_run::probe::diagnose;
 use quorate_run::{Run, catalog};
 use quorate_session::{PanelData, PointerMode, Selection};
 use quorate_sim::action::Action;
-use quorate_view::details::node_state;
+use quorate_view::facts::details::node_state;
 use yew::prelude::*;
 
 /// Renders `content` and returns its text, without tags and with whitespace collapsed.

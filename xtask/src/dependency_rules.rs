@@ -107,9 +107,9 @@ const PRESENTERS: &[&str] = &[
 /// The parts of it that come before the wording: they choose what to show, judge it, give advice or
 /// time the playback.
 const JUDGES: &[&str] = &[
-    "crates/view/src/advice.rs",
+    "crates/view/src/status/advice/mod.rs",
     "crates/view/src/outcome",
-    "crates/view/src/pace/decision.rs",
+    "crates/view/src/playback/pace/decision.rs",
     "crates/view/src/spotlight",
 ];
 

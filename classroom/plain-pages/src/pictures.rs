@@ -18,7 +18,7 @@ use quorate_render::viewport::Viewport;
 use quorate_run::Run;
 use quorate_run::probe::diagnose;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::{ClusterView, diagnosed_cluster_view};
+use quorate_view::stage::{ClusterView, diagnosed_cluster_view};
 use yew::prelude::*;
 
 /// The size of a picture on a phone, in pixels.

@@ -9,7 +9,7 @@ use quorate_session::extension::{Chrome, Constraints, NamedControls, PanelDefaul
 use quorate_session::playback::Stop;
 use quorate_session::{Hidden, Panel, Player, View};
 use quorate_sim::action::Action;
-use quorate_view::Layers;
+use quorate_view::stage::Layers;
 
 use super::{Activity, Scene};
 use crate::lesson::staging::{Staging, StepPanel};

@@ -19,7 +19,7 @@ use quorate_session::share::url::UrlFragment;
 use quorate_session::{ActiveRun, Document, View};
 use quorate_sim::scenario::permalink;
 use quorate_sim::scenario::quiz::Narration;
-use quorate_view::Layer;
+use quorate_view::stage::Layer;
 
 use super::Controller;
 use crate::activity::{Activity, RunState, Scene};

@@ -22,7 +22,7 @@ use quorate_run::{Deadline, Run};
 use quorate_sim::scenario::file::{Caption, LayoutName, validate_text};
 use quorate_sim::scenario::quiz::{Narration, Quiz};
 use quorate_sim::scenario::{VERSION, parse};
-use quorate_view::Layer;
+use quorate_view::stage::Layer;
 use serde::{Deserialize, Serialize};
 
 use crate::lesson::staging::{Staging, StepPanel};

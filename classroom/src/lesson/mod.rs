@@ -28,7 +28,7 @@ use quorate_sim::scenario::assertions::Assertions;
 use quorate_sim::scenario::file::{Caption, LayoutName, ScenarioFile};
 use quorate_sim::scenario::quiz::{Narration, Quiz};
 use quorate_sim::scenario::{Scenario, VERSION, parse};
-use quorate_view::Layer;
+use quorate_view::stage::Layer;
 use serde::{Deserialize, Serialize};
 
 use crate::experiments::EXPERIMENTS;

@@ -7,7 +7,7 @@ use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedString;
 use quorate_sim::scenario::file::{Caption, LayoutName};
-use quorate_view::{Layer, Layers};
+use quorate_view::stage::{Layer, Layers};
 use serde::{Deserialize, Serialize};
 
 use super::{Lesson, LessonStep};

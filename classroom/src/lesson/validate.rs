@@ -16,7 +16,7 @@ use quorate_sim::scenario::file::{Caption, LayoutName, validate_captions, valida
 use quorate_sim::scenario::validate::{
     MAX_TIME, ensure_at_most, ensure_field, ensure_time_in_range, validate_version,
 };
-use quorate_view::cluster_view;
+use quorate_view::stage::cluster_view;
 
 use super::staging::{Staging, StepPanel};
 use super::{Challenge, ClassifyExercise, Lesson, LessonStep};

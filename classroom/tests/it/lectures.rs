@@ -15,7 +15,7 @@ use quorate_render::geometry::{Rect, point};
 use quorate_render::picture::Shape;
 use quorate_run::open;
 use quorate_sim::action::Action;
-use quorate_view::cluster_view;
+use quorate_view::stage::cluster_view;
 
 use crate::lessons::find_lesson;
 

@@ -499,7 +499,7 @@ fn request_rates_match_lesson() {
 #[test]
 fn figure_8_lesson_passes_through_each_panel_of_the_figure() {
     let logs = |run: &Run| -> Vec<Vec<u32>> {
-        let cluster = quorate_view::cluster_view(run);
+        let cluster = quorate_view::stage::cluster_view(run);
         let logs = cluster
             .nodes
             .iter()

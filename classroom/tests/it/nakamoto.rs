@@ -15,7 +15,7 @@ use quorate_sim::observer::NoopObserver;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::parse::scenario_file;
 use quorate_sim::world::World;
-use quorate_view::cluster_view;
+use quorate_view::stage::cluster_view;
 
 const ATTACKER: NodeId = NodeId(4);
 

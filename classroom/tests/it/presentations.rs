@@ -8,8 +8,8 @@ use quorate_core::ids::Micros;
 use quorate_protocol_api::params::ParamValue;
 use quorate_run::open;
 use quorate_sim::scenario::file::ScenarioFile;
-use quorate_view::cluster_view;
 use quorate_view::expect::check_expectations;
+use quorate_view::stage::cluster_view;
 use quorate_view::status::status;
 
 /// For each system, the terms that its English and its Chinese captions must use.

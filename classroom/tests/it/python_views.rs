@@ -6,8 +6,8 @@ use quorate_core::op::{Command, Key};
 use quorate_run::{Run, catalog};
 use quorate_sim::action::Action;
 use quorate_test_support::{install_python, millis, open_scenario, scenario_with};
-use quorate_view::cluster_view;
-use quorate_view::flow::Chart;
+use quorate_view::stage::cluster_view;
+use quorate_view::stage::flow::Chart;
 use quorate_view::status::diagnosed_status;
 use quorate_view::wording::{Tone, Wordings};
 
@@ -43,7 +43,7 @@ fn chart_shows_replies_but_no_verdict() {
         let chart = chart_of(&run);
         let is_won = chart
             .count
-            .count(&quorate_view::cluster_view(&run))?
+            .count(&quorate_view::stage::cluster_view(&run))?
             .attempt
             .is_won();
         is_won.then_some(chart)

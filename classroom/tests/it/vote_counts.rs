@@ -5,7 +5,8 @@ use quorate_classroom::lesson::StepIndex;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_protocol_api::view_model::QuorumState;
 use quorate_run::{Run, catalog, open};
-use quorate_view::{TallyView, cluster_view};
+use quorate_view::facts::TallyView;
+use quorate_view::stage::cluster_view;
 
 /// Builds a set from 1-based node labels.
 fn nodes(ids: &[u8]) -> NodeSet {

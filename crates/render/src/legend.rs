@@ -3,7 +3,7 @@
 use quorate_core::i18n::TextKey;
 use quorate_run::Run;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::ClusterView;
+use quorate_view::stage::ClusterView;
 
 use crate::geometry::{Point, Rect, point};
 use crate::layout::flow::DiamondSize;

@@ -71,5 +71,5 @@ fn cluster_view(bencher: Bencher) {
             let next = run.position().at.saturating_add(millis(10));
             run.advance_to(next);
         })
-        .bench_local_values(|()| quorate_view::cluster_view(&run.borrow()));
+        .bench_local_values(|()| quorate_view::stage::cluster_view(&run.borrow()));
 }

@@ -14,7 +14,7 @@ use quorate_render::stage::{GroupKind, GroupOwner, ShapeGroup, StageFrame};
 use quorate_render::viewport::Viewport;
 use quorate_run::Run;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::ClusterView;
+use quorate_view::stage::ClusterView;
 
 use super::flow_bounds;
 

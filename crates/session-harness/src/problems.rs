@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use quorate_core::i18n::Lang;
 use quorate_run::Run;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::ClusterView;
+use quorate_view::stage::ClusterView;
 
 use super::bounds::{DrawingArea, RenderedStage};
 

@@ -11,9 +11,9 @@ use quorate_render::stage::{self, GroupKind, GroupOwner, ShapeGroup};
 use quorate_session::badge::Badge;
 use quorate_session::{Panel, Selection, Session, View};
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::Layer;
-use quorate_view::flow::StepState;
-use quorate_view::sequence::{ArrowState, SequenceLog, ShownRow};
+use quorate_view::diagram::sequence::{ArrowState, SequenceLog, ShownRow};
+use quorate_view::stage::Layer;
+use quorate_view::stage::flow::StepState;
 
 use crate::bounds::{DrawingArea, RenderedStage, texts};
 use crate::problems::{LAPTOP, PHONE};

@@ -5,7 +5,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_protocol_api::PropertyKind;
 use quorate_run::{PropertyState, PropertyStatus};
-use quorate_view::Layer;
+use quorate_view::stage::Layer;
 
 use crate::PanelData;
 

@@ -13,9 +13,10 @@ use quorate_core::msg;
 use quorate_core::op::{Command, Response};
 use quorate_run::record::FaultEffect;
 use quorate_run::{RequestState, Run};
+use quorate_view::facts::Side;
 use quorate_view::outcome::SideAvailability;
+use quorate_view::stage::{ClientDetail, ClusterView};
 use quorate_view::status::{Advice, Remark, Status};
-use quorate_view::{ClientDetail, ClusterView, Side};
 
 use crate::{PanelData, PendingTool, PointerMode};
 

@@ -11,7 +11,7 @@ use quorate_sim::scenario::file::Expectations;
 use quorate_sim::scenario::parse::sanitize;
 use serde::Serialize;
 
-use crate::history::{arrows, message_detail, protocol_events};
+use crate::diagram::history::{arrows, message_detail, protocol_events};
 use crate::status::diagnosed_status;
 
 /// Runs to `expect.until` and returns a message for every failed expectation.

@@ -25,7 +25,7 @@ fn stepped_event(app: &App) -> Option<String> {
     if active.is_playing() || !session.scene().is_between_stops(session.presets()) {
         return None;
     }
-    let event = quorate_view::last_event(active.run())?;
+    let event = quorate_view::diagram::last_event(active.run())?;
     Some(render_capitalized(&event.description, session.lang()))
 }
 

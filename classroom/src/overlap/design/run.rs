@@ -6,7 +6,7 @@ use quorate_protocol_api::quorum::majority;
 use quorate_protocols::register::{self, READ_QUORUMS, WRITE_QUORUMS};
 use quorate_session::active_run::sandbox;
 use quorate_sim::scenario::Scenario;
-use quorate_view::cluster_sizes::NODES_PARAM;
+use quorate_view::stage::cluster_sizes::NODES_PARAM;
 
 use super::quorums::expression;
 use super::{Design, Field};

@@ -14,7 +14,7 @@ use quorate_protocol_api::writes::WriteVersion;
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::delay::Delay;
 use quorate_sim::scenario::{ClientSettings, NetworkSettings, Scenario};
-use quorate_view::cluster_view;
+use quorate_view::stage::cluster_view;
 
 use super::TutorialStep;
 

@@ -12,7 +12,7 @@ use quorate_run::{Run, open};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::{LayoutName, ScenarioFile};
 use quorate_test_support::{install_python, par_map};
-use quorate_view::cluster_view;
+use quorate_view::stage::cluster_view;
 
 /// What the stage shows for a link.
 #[derive(Debug)]

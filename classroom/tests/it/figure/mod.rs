@@ -89,7 +89,7 @@ fn only_figure_7_has_the_row_names_of_the_paper() {
     let names = |id| {
         let scenario = quorate_run::catalog::by_id(id).expect("the scenario is built in");
         let run = quorate_run::open(&scenario).expect("the scenario is valid");
-        let nodes = quorate_view::cluster_view(&run).nodes.len();
+        let nodes = quorate_view::stage::cluster_view(&run).nodes.len();
         let state = scenario.initial_state.expect("the scenario has logs");
         let grid = Grid::from_state(&state, nodes).expect("the logs form a grid");
         let names =

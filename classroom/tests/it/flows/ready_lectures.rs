@@ -15,7 +15,7 @@ use quorate_session::navigation::parse_query;
 use quorate_session::share::{ShareIntent, ShareTab};
 use quorate_session::{BrowserEffect, Intent, Tool};
 use quorate_sim::action::Action;
-use quorate_view::Layer;
+use quorate_view::stage::Layer;
 
 use crate::flows::student::Student as _;
 use crate::flows::user::{Launch, TestUser, launch, open_with_query};

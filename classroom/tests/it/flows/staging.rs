@@ -16,7 +16,7 @@ use quorate_session::{BrowserEffect, Intent, Panel, Tool};
 use quorate_session_harness::screen::ScreenReader;
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::Layer;
+use quorate_view::stage::Layer;
 use serde_json::{Value, json};
 
 use crate::flows::student::Student as _;

@@ -13,7 +13,7 @@ use quorate_session::{Intent, Pane, Session, Tool, View};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::ScenarioFile;
 use quorate_test_support::{all_scenarios, par_map};
-use quorate_view::Layer;
+use quorate_view::stage::Layer;
 
 use super::user::{MS_PER_CLOCK_READING, TestUser, open_url, open_with_query};
 

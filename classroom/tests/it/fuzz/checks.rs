@@ -11,7 +11,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_session::navigation::parse_query;
 use quorate_session::share::ShareTab;
 use quorate_session::{Hidden, Modal, Panel, Selection, Session, View};
-use quorate_view::message_detail;
+use quorate_view::diagram::message_detail;
 
 pub fn after_step(session: &Session) {
     run_queries(session);

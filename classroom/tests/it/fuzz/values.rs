@@ -14,7 +14,7 @@ use quorate_session::{Selection, Session};
 use quorate_sim::action::{Action, LinkOverride, MessageKey};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::message_detail;
+use quorate_view::diagram::message_detail;
 
 use super::corpus::File;
 use super::generator::{Generator, any_variant};

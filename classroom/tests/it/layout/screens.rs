@@ -18,7 +18,7 @@ use quorate_session::share::embed::EmbedCommand;
 use quorate_session::startup::{Query, StartupParams};
 use quorate_session::{Intent, Session, Storage, Theme, View};
 use quorate_sim::scenario::Scenario;
-use quorate_view::Layer;
+use quorate_view::stage::Layer;
 
 use crate::flows::user::CLASSROOM;
 

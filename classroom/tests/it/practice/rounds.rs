@@ -17,8 +17,9 @@ use quorate_protocols::paxos::rules as paxos;
 use quorate_protocols::raft::rules as raft;
 use quorate_run::worker_protocol::{from_bytes, to_bytes};
 use quorate_test_support::tier;
-use quorate_view::rules::step_rules;
-use quorate_view::{MarkerKind, cluster_view, timeline};
+use quorate_view::diagram::{MarkerKind, timeline};
+use quorate_view::facts::rules::step_rules;
+use quorate_view::stage::cluster_view;
 
 use super::{assert_replays, open_at_question, violated_properties};
 

@@ -14,7 +14,7 @@ use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::delay::Delay;
 use quorate_sim::scenario::{Scenario, parse};
 use quorate_test_support::{all_scenarios, read_repo_file, tier};
-use quorate_view::rules::message_rules;
+use quorate_view::facts::rules::message_rules;
 
 use super::{assert_replays, open_at_question};
 

@@ -8,7 +8,7 @@ use quorate_core::ids::Micros;
 use quorate_render::export::{ExportFormat, FORMATS, RenderOptions, TimeSpan, export};
 use quorate_render::picture::Theme;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::cluster_view;
+use quorate_view::stage::cluster_view;
 
 use crate::args::{LangOption, UntilOption, millis, one_of};
 use crate::input::Input;

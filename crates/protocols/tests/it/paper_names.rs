@@ -9,8 +9,9 @@ use quorate_protocol_api::fields::InspectorField;
 use quorate_run::{Run, catalog};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_test_support::{all_protocols, open_scenario, read_repo_file, scenario_with};
-use quorate_view::details::{message_contents, node_state};
-use quorate_view::{arrows, cluster_view, message_detail};
+use quorate_view::diagram::{arrows, message_detail};
+use quorate_view::facts::details::{message_contents, node_state};
+use quorate_view::stage::cluster_view;
 
 const END_MILLIS: u64 = 8_000;
 const SAMPLE_INTERVAL_MILLIS: usize = 50;

@@ -8,8 +8,8 @@ use quorate_protocol_api::quorum::majority;
 use quorate_run::{PropertyStatus, Run, catalog, open};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
-use quorate_view::cluster_view;
-use quorate_view::details::node_state;
+use quorate_view::facts::details::node_state;
+use quorate_view::stage::cluster_view;
 use quorate_view::status::{StatusKind, status};
 
 const MODES: [&str; 3] = ["coordinator", "peer", "leaderless"];

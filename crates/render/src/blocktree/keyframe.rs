@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use quorate_core::ids::Micros;
 use quorate_protocol_api::view_model::blocktree::{BlockId, BlockView};
-use quorate_view::blocktree::{Blocktree, MIN_VISIBLE_CHAIN, VisibleBlock};
+use quorate_view::stage::blocktree::{Blocktree, MIN_VISIBLE_CHAIN, VisibleBlock};
 
 use super::lanes::{LaneAssignment, MAX_LANE, MinerGroup};
 use super::{BLOCK_PITCH, MARGIN};

@@ -12,7 +12,7 @@ use std::iter::successors;
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_protocol_api::view_model::blocktree::{BlockId, BlockView, ChainTip};
-use quorate_view::blocktree::VisibleBlock;
+use quorate_view::stage::blocktree::VisibleBlock;
 
 /// Offset of the outermost lane.
 pub(crate) const MAX_LANE: f64 = 1.6;

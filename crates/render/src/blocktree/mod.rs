@@ -11,7 +11,7 @@ pub mod lanes;
 
 use quorate_core::ids::{ClientId, Micros};
 use quorate_protocol_api::view_model::blocktree::BlockId;
-use quorate_view::blocktree::{ANIMATION_DURATION, Blocktree};
+use quorate_view::stage::blocktree::{ANIMATION_DURATION, Blocktree};
 
 use crate::geometry::{Point, Rect, point};
 use crate::layout::{Disc, StageLayout};

@@ -7,8 +7,8 @@ use quorate_core::i18n::{format_duration, render, render_capitalized};
 use quorate_core::ids::Endpoint;
 use quorate_core::localized::LocalizedMsg;
 use quorate_run::{LeaderTerm, endpoint_label};
-use quorate_view::FaultInterval;
-use quorate_view::spacetime::{DiagramEvent, MessageEdge};
+use quorate_view::diagram::FaultInterval;
+use quorate_view::diagram::spacetime::{DiagramEvent, MessageEdge};
 
 use super::{DiagramConfig, DiagramOptions, MessageArrow};
 use crate::diagram::spacetime::{BAND_HEIGHT, BAND_TOP, FOOTER_HEIGHT, Lifelines};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use quorate_view::{MarkerKind, TimelineMarker};
+use quorate_view::diagram::{MarkerKind, TimelineMarker};
 
 use super::drawing::DiagramPainter;
 use crate::geometry::{Point, point};

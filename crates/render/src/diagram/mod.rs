@@ -12,8 +12,8 @@ pub mod timescale;
 
 use quorate_core::i18n::Lang;
 use quorate_core::localized::LocalizedMsg;
-use quorate_view::spacetime::{MessageEdge, Spacetime};
-use quorate_view::{Timeline, TimelineMarker};
+use quorate_view::diagram::spacetime::{MessageEdge, Spacetime};
+use quorate_view::diagram::{Timeline, TimelineMarker};
 
 use crate::geometry::{Point, Rect, point};
 use crate::picture::{ColorToken, Picture};

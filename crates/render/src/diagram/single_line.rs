@@ -1,6 +1,6 @@
 //! The diagram reduced to a single line, which is the timeline below the stage.
 
-use quorate_view::{Timeline, TimelineMarker};
+use quorate_view::diagram::{Timeline, TimelineMarker};
 
 use super::markers::{self, MARKER_RADIUS};
 use super::spacetime::Lifelines;

@@ -2,7 +2,7 @@
 //! to the right.
 
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId};
-use quorate_view::Arrow;
+use quorate_view::diagram::Arrow;
 
 use super::timescale::TimeWindow;
 use crate::geometry::{Point, point};

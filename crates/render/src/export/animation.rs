@@ -1,4 +1,4 @@
-//! The frames of an exported animation, which plays a run at the same [pace](quorate_view::pace) as the page.
+//! The frames of an exported animation, which plays a run at the same [pace](quorate_view::playback::pace) as the page.
 
 use std::rc::Rc;
 
@@ -7,9 +7,10 @@ use quorate_core::ids::Micros;
 use quorate_run::probe::{Diagnosis, ProbeCacheKey, diagnose};
 use quorate_run::{Deadline, Run};
 use quorate_sim::scenario::file::Caption;
-use quorate_view::pace::{Frame, Pace, Track, reading_ms};
+use quorate_view::playback::is_caption_outdated;
+use quorate_view::playback::pace::{Frame, Pace, Track, reading_ms};
 use quorate_view::spotlight::UserChoice;
-use quorate_view::{ClusterView, cluster_view_showing, is_caption_outdated};
+use quorate_view::stage::{ClusterView, cluster_view_showing};
 
 use super::TimeSpan;
 use super::options::ExportContext;

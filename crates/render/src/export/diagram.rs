@@ -3,8 +3,8 @@
 use quorate_core::i18n::{format_duration, t};
 use quorate_core::ids::Micros;
 use quorate_run::Run;
-use quorate_view::cluster_view;
-use quorate_view::spacetime::{Spacetime, spacetime};
+use quorate_view::diagram::spacetime::{Spacetime, spacetime};
+use quorate_view::stage::cluster_view;
 
 use super::{RenderOptions, TimeSpan};
 use crate::diagram::timescale::TimeWindow;

@@ -5,9 +5,9 @@ use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_protocol_api::host::NodeStatus;
-use quorate_view::count::{Transit, Vote};
-use quorate_view::flow::{Chart, Voter};
-use quorate_view::{ClusterView, Layer, NodeDetail, UnappliedWrite};
+use quorate_view::stage::count::{Transit, Vote};
+use quorate_view::stage::flow::{Chart, Voter};
+use quorate_view::stage::{ClusterView, Layer, NodeDetail, UnappliedWrite};
 
 use super::mermaid::escape;
 use crate::picture::{ColorToken, Theme};
@@ -15,7 +15,7 @@ use crate::stage::counts::result_fill;
 use crate::stage::down_label;
 use crate::stage::flow::{COLLECTOR_FILL, reply_color};
 use crate::stage::marks::Fill;
-use quorate_view::count::Count;
+use quorate_view::stage::count::Count;
 
 const ARROW: &str = "-->";
 const DOTTED: &str = "-.->";

@@ -4,9 +4,8 @@ use quorate_core::i18n::{Lang, format_command, render};
 use quorate_core::ids::Micros;
 use quorate_run::{ClientOp, PropertyState, Run};
 use quorate_sim::scenario::permalink;
-use quorate_view::{
-    DeliveryStatus, EventSummary, MessageDetail, arrows, message_detail, retained_event,
-};
+use quorate_view::diagram::{EventSummary, MessageDetail, arrows, message_detail, retained_event};
+use quorate_view::facts::DeliveryStatus;
 use serde::Serialize;
 
 use super::TimeSpan;

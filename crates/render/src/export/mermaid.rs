@@ -7,8 +7,10 @@ use quorate_core::ids::{Endpoint, EndpointSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_run::Run;
-use quorate_view::cluster_view;
-use quorate_view::sequence::{ArrowState, Lifeline, MessageGroup, RowContent, Sequence, ShownRow};
+use quorate_view::diagram::sequence::{
+    ArrowState, Lifeline, MessageGroup, RowContent, Sequence, ShownRow,
+};
+use quorate_view::stage::cluster_view;
 
 /// The most arrows and notes in a diagram. Longer ones are unreadable, and Mermaid refuses to render them.
 const MAX_STATEMENTS: usize = 400;

@@ -18,10 +18,9 @@ use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
 use quorate_run::Run;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::Layers;
-use quorate_view::probed_cluster_view;
-use quorate_view::sequence::{Detail, sequence};
+use quorate_view::diagram::sequence::{Detail, sequence};
 use quorate_view::spotlight::UserChoice;
+use quorate_view::stage::{Layers, probed_cluster_view};
 
 use crate::picture::{Picture, Theme};
 

@@ -6,10 +6,10 @@ use quorate_core::key;
 use quorate_run::Run;
 use quorate_sim::scenario::assertions::Assertions;
 use quorate_sim::scenario::file::{Expectations, LayoutName, ScenarioFile};
-use quorate_view::Layers;
+use quorate_view::diagram::retained_event;
 use quorate_view::expect::check_assertions_at;
-use quorate_view::retained_event;
 use quorate_view::spotlight::UserChoice;
+use quorate_view::stage::Layers;
 
 use super::{ExportFormat, RenderOptions, TimeSpan, export, export_picture};
 use crate::diagram::timescale::TimeWindow;

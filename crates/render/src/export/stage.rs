@@ -4,10 +4,9 @@ use quorate_core::i18n::{Lang, format_duration};
 use quorate_core::ids::Micros;
 use quorate_run::Run;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::ClusterView;
 use quorate_view::outcome::Severity;
+use quorate_view::stage::{ClusterView, Layer, Layers};
 use quorate_view::status::{StatusText, status};
-use quorate_view::{Layer, Layers};
 
 use crate::geometry::point;
 use crate::layout::{Arrangement, StageLayout};

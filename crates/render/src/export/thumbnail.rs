@@ -3,7 +3,7 @@
 use quorate_core::i18n::Lang;
 use quorate_run::Run;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::{Layer, cluster_view};
+use quorate_view::stage::{Layer, cluster_view};
 
 use super::stage::STAGE_VIEWPORT;
 use crate::geometry::Rect;

@@ -6,10 +6,10 @@
 //! counts, so a count stays put while its votes arrive.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_view::count::Count;
-use quorate_view::flow::Routing;
 use quorate_view::outcome::Condition;
-use quorate_view::{ClusterView, Layer};
+use quorate_view::stage::count::Count;
+use quorate_view::stage::flow::Routing;
+use quorate_view::stage::{ClusterView, Layer};
 
 use super::count::CountAreas;
 use super::{CARD_HEIGHT, CardArea, Disc, GAP, StageLayout};

@@ -4,7 +4,8 @@
 //! node, and only its [`ClientLine`] changes.
 
 use quorate_core::ids::{ClientId, Endpoint, NodeId, NodeSet};
-use quorate_view::{ClientDetail, ClusterView, Side};
+use quorate_view::facts::Side;
+use quorate_view::stage::{ClientDetail, ClusterView};
 
 use super::places::stack_near;
 use super::{CardArea, Disc, GAP, MAX_MESH_NODES, StageLayout};

@@ -4,7 +4,7 @@
 //! asks first how high the stage must be, and scrolls if the screen is lower.
 
 use quorate_core::ids::NodeId;
-use quorate_view::ClusterView;
+use quorate_view::stage::ClusterView;
 
 use super::{Arrangement, MIN_VALUE_RADIUS, StageLayout};
 use crate::viewport::{MIN_SCALE, Viewport};

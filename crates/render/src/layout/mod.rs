@@ -26,7 +26,8 @@ use quorate_core::ids::{ClientId, Endpoint, NodeId, NodeSet};
 use quorate_core::op::Command;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::{ClusterView, Layer, Layers, Side};
+use quorate_view::facts::Side;
+use quorate_view::stage::{ClusterView, Layer, Layers};
 
 use crate::blocktree::BlockTreeLayout;
 use crate::geometry::outline::Outline;

@@ -6,7 +6,7 @@
 use std::cmp::Reverse;
 
 use quorate_core::ids::{ClientId, Endpoint, NodeSet};
-use quorate_view::Side;
+use quorate_view::facts::Side;
 
 use super::cards::MAX_NODES_WITH_NEAR_COUNTS;
 use super::client_columns::faces_column;

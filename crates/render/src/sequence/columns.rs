@@ -3,7 +3,7 @@
 
 use quorate_core::i18n::{Lang, render_capitalized};
 use quorate_core::ids::{EndpointSet, NodeSet};
-use quorate_view::sequence::Lifeline;
+use quorate_view::diagram::sequence::Lifeline;
 
 use super::{FONT_SIZE, ROW_HEIGHT, SequenceFrame, row_top};
 use crate::geometry::outline::Outline;

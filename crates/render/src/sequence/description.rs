@@ -5,7 +5,9 @@ use quorate_core::ids::{Endpoint, EndpointSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_run::endpoint_label;
-use quorate_view::sequence::{ArrowState, Fold, MessageGroup, NoteKind, RowContent, ShownRow};
+use quorate_view::diagram::sequence::{
+    ArrowState, Fold, MessageGroup, NoteKind, RowContent, ShownRow,
+};
 
 use super::Columns;
 

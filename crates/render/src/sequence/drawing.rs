@@ -7,7 +7,7 @@ use quorate_core::i18n::{render, render_capitalized};
 use quorate_core::ids::Endpoint;
 use quorate_core::msg;
 use quorate_protocol_api::view_model::MessageKind;
-use quorate_view::sequence::{
+use quorate_view::diagram::sequence::{
     ArrowState, Fold, MessageGroup, Note, NoteKind, RowContent, SequenceArrow, ShownRow,
 };
 

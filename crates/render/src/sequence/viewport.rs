@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use quorate_core::ids::Micros;
 use quorate_run::Run;
-use quorate_view::sequence::{Detail, Lifeline, SequenceLog, ShownRow};
+use quorate_view::diagram::sequence::{Detail, Lifeline, SequenceLog, ShownRow};
 
 use super::{ROW_HEIGHT, row_top};
 

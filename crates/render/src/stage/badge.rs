@@ -3,7 +3,7 @@
 use quorate_core::ids::NodeId;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::RoleKind;
-use quorate_view::{ClusterView, Layer, NodeDetail};
+use quorate_view::stage::{ClusterView, Layer, NodeDetail};
 
 use super::{GroupKind, ShapeGroup};
 use crate::geometry::outline::Outline;

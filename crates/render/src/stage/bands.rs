@@ -5,11 +5,10 @@
 
 use quorate_core::ids::NodeSet;
 use quorate_protocol_api::tally::Tally;
-use quorate_view::count::{Caption, Count, Hue, quorum_caption};
 use quorate_view::outcome::Attempt;
-use quorate_view::spotlight::QuorumPair;
-use quorate_view::spotlight::UnlearnedChoice;
-use quorate_view::{ClusterView, Layer};
+use quorate_view::spotlight::{QuorumPair, UnlearnedChoice};
+use quorate_view::stage::count::{Caption, Count, Hue, quorum_caption};
+use quorate_view::stage::{ClusterView, Layer};
 
 use super::{GroupKind, GroupOwner, ShapeGroup};
 use crate::geometry::belt::{self, Circles};

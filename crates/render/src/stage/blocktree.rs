@@ -10,8 +10,8 @@ use quorate_core::ids::NodeId;
 use quorate_core::key;
 use quorate_core::op::RequestId;
 use quorate_protocol_api::view_model::blocktree::{BlockId, BlockView};
-use quorate_view::ClusterView;
-use quorate_view::blocktree::Blocktree;
+use quorate_view::stage::ClusterView;
+use quorate_view::stage::blocktree::Blocktree;
 
 use super::marks::centered_text;
 use super::{GroupKind, GroupOwner, ShapeGroup};

@@ -4,7 +4,7 @@
 use quorate_core::i18n::{Lang, render, render_capitalized};
 use quorate_core::msg;
 use quorate_core::op::Key;
-use quorate_view::ClusterView;
+use quorate_view::stage::ClusterView;
 
 use super::counts::result_fill;
 use super::marks::{Fill, centered_text};

@@ -5,7 +5,7 @@ use quorate_core::i18n::{Lang, format_command, render};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::Command;
-use quorate_view::ClientDetail;
+use quorate_view::stage::ClientDetail;
 use quorate_view::wording::Tone;
 
 use super::{GroupKind, GroupOwner, ShapeGroup};

@@ -9,7 +9,7 @@ use quorate_core::ids::{Endpoint, NodeId};
 use quorate_core::msg;
 use quorate_protocol_api::view_model::{MessageViewModel, SemanticColor};
 use quorate_sim::action::{Action, MessageKey};
-use quorate_view::manual::{ManualView, PausedTimer, describe_delivery};
+use quorate_view::stage::manual::{ManualView, PausedTimer, describe_delivery};
 
 use super::ShapeGroup;
 use super::free_space::{FreeSpace, PreferredPlace};

@@ -7,7 +7,7 @@ use quorate_core::ids::NodeId;
 use quorate_protocol_api::Protocol as _;
 use quorate_run::Run;
 use quorate_run::countdowns::LeaseCountdown;
-use quorate_view::{Layer, describe_lease};
+use quorate_view::stage::{Layer, describe_lease};
 
 use super::DrawContext;
 use super::node::Label;

@@ -6,9 +6,8 @@
 
 use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::localized::LocalizedMsg;
-use quorate_view::ClusterView;
-use quorate_view::count::{self, Count, Hue, SeatState};
-use quorate_view::count::{Transit, Vote};
+use quorate_view::stage::count::{Count, Hue, SeatState, Transit, Vote};
+use quorate_view::stage::{ClusterView, count};
 use quorate_view::wording::Tone;
 
 use super::edges::{Edges, Stroke};

@@ -1,7 +1,7 @@
 //! Arrows that show what has passed between two marks: the edges of a flowchart, and the votes on a ring.
 
-use quorate_view::LinkFault;
-use quorate_view::count::Transit;
+use quorate_view::facts::LinkFault;
+use quorate_view::stage::count::Transit;
 
 use super::links::break_symbol;
 use super::messages::markers::cross;

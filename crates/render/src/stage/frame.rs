@@ -3,7 +3,7 @@
 
 use quorate_core::i18n::Lang;
 use quorate_run::Run;
-use quorate_view::ClusterView;
+use quorate_view::stage::ClusterView;
 
 use super::{DrawContext, Focus, Foreground, MessageLayer, NetworkView, ShapeGroup, draw_cluster};
 use crate::layout::StageLayout;

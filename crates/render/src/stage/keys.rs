@@ -6,7 +6,7 @@ use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Key;
 use quorate_core::{key, msg};
-use quorate_view::shards::{HeldKey, KeyReach, describe_lost_keys};
+use quorate_view::stage::shards::{HeldKey, KeyReach, describe_lost_keys};
 
 use super::cards::{card, card_line};
 use super::marks::{Fill, centered_text};

@@ -8,8 +8,9 @@ use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::view_model::{Counting, MessageKind};
 use quorate_run::Run;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::count::{Hue, SeatState};
-use quorate_view::{ClusterView, NodeFill, Standing};
+use quorate_view::facts::Standing;
+use quorate_view::stage::count::{Hue, SeatState};
+use quorate_view::stage::{ClusterView, NodeFill};
 
 use super::bands::Band;
 use super::counts::seat_mark;

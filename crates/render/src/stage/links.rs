@@ -9,7 +9,8 @@ use quorate_core::i18n::{Lang, format_decimal, render};
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::{key, msg};
 use quorate_sim::action::LinkOverride;
-use quorate_view::{ClusterView, LinkFault, NodeDetail};
+use quorate_view::facts::LinkFault;
+use quorate_view::stage::{ClusterView, NodeDetail};
 
 use super::marks::styled_text;
 use super::{GroupKind, GroupOwner, ShapeGroup, grid, partitions};

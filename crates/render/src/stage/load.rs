@@ -6,7 +6,7 @@ use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
-use quorate_view::load::{LoadView, MAX_QUEUE_LENGTH, NodeLoadView};
+use quorate_view::stage::load::{LoadView, MAX_QUEUE_LENGTH, NodeLoadView};
 
 use super::cards::{card, card_line};
 use super::marks::centered_text;

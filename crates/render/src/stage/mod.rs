@@ -47,8 +47,8 @@ mod text_form;
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{Endpoint, NodeId};
 use quorate_core::op::Key;
-use quorate_view::count::Count;
-use quorate_view::{ClusterView, Layer};
+use quorate_view::stage::count::Count;
+use quorate_view::stage::{ClusterView, Layer};
 
 use crate::geometry::outline::Outline;
 use crate::layout::{Arrangement, StageLayout};

@@ -12,9 +12,10 @@ use quorate_core::ids::NodeSet;
 use quorate_core::{key, msg};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::RoleKind;
-use quorate_view::count::Count;
-use quorate_view::load::NodeLoadView;
-use quorate_view::{ClusterView, Layer, NodeDetail, NodeFill, NodeLook, Standing};
+use quorate_view::facts::Standing;
+use quorate_view::stage::count::Count;
+use quorate_view::stage::load::NodeLoadView;
+use quorate_view::stage::{ClusterView, Layer, NodeDetail, NodeFill, NodeLook};
 
 use super::marks::{
     NodeForm, NodeMark, NodeText, Note, centered_text, strike_through, styled_text,

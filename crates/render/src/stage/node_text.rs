@@ -5,7 +5,8 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::RoleKind;
-use quorate_view::{ClusterView, Layer, NodeDetail, NodeFill, NodeLook, Standing, UnappliedWrite};
+use quorate_view::facts::Standing;
+use quorate_view::stage::{ClusterView, Layer, NodeDetail, NodeFill, NodeLook, UnappliedWrite};
 
 use super::marks::{NodeText, Note};
 use super::node::NodePainter;

@@ -7,9 +7,9 @@ use quorate_core::i18n::{Lang, render, render_capitalized};
 use quorate_core::ids::NodeSet;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_view::ClusterView;
-use quorate_view::count::Count;
 use quorate_view::spotlight::{QuorumPair, Relation};
+use quorate_view::stage::ClusterView;
+use quorate_view::stage::count::Count;
 
 use super::bands::{Band, centers};
 use super::flow::text::regular;

@@ -13,8 +13,8 @@ use quorate_sim::delay::Delay;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::{Caption, LayoutName};
 use quorate_test_support::millis;
-use quorate_view::Layers;
 use quorate_view::spotlight::UserChoice;
+use quorate_view::stage::Layers;
 
 const HOP: Micros = Micros::from_millis(10);
 

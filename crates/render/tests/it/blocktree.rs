@@ -17,7 +17,7 @@ use quorate_sim::scenario::{Scenario, VERSION, parse};
 use quorate_test_support::{
     all_scenarios, list_repo_dir, open_scenario, read_repo_file, scenario_with,
 };
-use quorate_view::cluster_view;
+use quorate_view::stage::cluster_view;
 
 /// Stage sizes in pixels, from a phone to a projector.
 const STAGE_SIZES: [(f64, f64); 7] = [

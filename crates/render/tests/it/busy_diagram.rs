@@ -6,8 +6,8 @@ use quorate_render::diagram::timescale::TimeWindow;
 use quorate_render::diagram::{Diagram, DiagramConfig, DiagramOptions};
 use quorate_run::Run;
 use quorate_sim::scenario::parse;
-use quorate_view::spacetime::{MAX_EDGES, spacetime};
-use quorate_view::{MarkerKind, arrows, condensed_timeline, timeline};
+use quorate_view::diagram::spacetime::{MAX_EDGES, spacetime};
+use quorate_view::diagram::{MarkerKind, arrows, condensed_timeline, timeline};
 
 const BUSY_CLUSTER: &str = r#"{
     "version": 2, "protocol": "vote", "params": { "nodes": 5 },

@@ -16,7 +16,8 @@ use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_sim::scenario::parse::scenario_file;
 use quorate_test_support::{all_scenarios, millis, open_scenario, scenario_with};
-use quorate_view::{Layer, Standing, cluster_view};
+use quorate_view::facts::Standing;
+use quorate_view::stage::{Layer, cluster_view};
 
 fn laptop() -> Viewport {
     Viewport::from_pixels(888.0, 460.0)

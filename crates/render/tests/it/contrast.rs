@@ -9,7 +9,7 @@ use quorate_render::picture::{ColorToken, Paint, Shape, Theme};
 use quorate_render::stage::{Focus, GroupKind, NetworkView, draw_cluster};
 use quorate_render::viewport::Viewport;
 use quorate_test_support::{all_scenarios, open_scenario};
-use quorate_view::cluster_view;
+use quorate_view::stage::cluster_view;
 
 /// The groups whose lines say something that no label repeats.
 const LINES: [GroupKind; 12] = [

@@ -13,8 +13,8 @@ use quorate_run::{Run, open};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::{all_scenarios, tier};
-use quorate_view::cluster_view;
 use quorate_view::spotlight::UserChoice;
+use quorate_view::stage::cluster_view;
 
 fn run_until(scenario: &quorate_sim::scenario::Scenario, until_ms: u64) -> Run {
     let mut run = open(scenario).expect("the scenario is valid");

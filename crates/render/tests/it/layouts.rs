@@ -13,7 +13,7 @@ use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::{millis, open_scenario, scenario_with};
-use quorate_view::cluster_view;
+use quorate_view::stage::cluster_view;
 
 fn frame(run: &Run, name: LayoutName) -> StageFrame {
     let cluster = cluster_view(run);

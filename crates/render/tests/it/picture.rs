@@ -20,7 +20,7 @@ use quorate_run::{Run, open};
 use quorate_sim::action::{Action, LinkOverride};
 use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::{all_scenarios, tier};
-use quorate_view::{ClusterView, cluster_view, diagnosed_cluster_view};
+use quorate_view::stage::{ClusterView, cluster_view, diagnosed_cluster_view};
 
 const LAYOUTS: [LayoutName; 3] = [LayoutName::Ring, LayoutName::Chart, LayoutName::Logs];
 

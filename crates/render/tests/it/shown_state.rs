@@ -12,10 +12,10 @@ use quorate_sim::action::Action;
 use quorate_test_support::any_scenario::random_scenario;
 use quorate_test_support::random_actions::{LOST_DISKS, OUTAGES, REQUESTS, RandomActions};
 use quorate_test_support::{EXTRA_PROTOCOLS, all_protocols, tier};
-use quorate_view::logs::{EntryState, SlotState};
-use quorate_view::{
-    ClusterView, DeliveryStatus, FaultInterval, NodeDetail, cluster_view, message_detail, timeline,
-};
+use quorate_view::diagram::{FaultInterval, message_detail, timeline};
+use quorate_view::facts::DeliveryStatus;
+use quorate_view::stage::logs::{EntryState, SlotState};
+use quorate_view::stage::{ClusterView, NodeDetail, cluster_view};
 
 /// Starts a run of the protocol with this index, with random parameters, busy clients and 5%
 /// message loss.

@@ -9,7 +9,7 @@ use quorate_render::viewport::Viewport;
 use quorate_run::catalog;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::{all_scenarios, millis, open_scenario, scenario_with};
-use quorate_view::{ClusterView, Layer, Layers, cluster_view};
+use quorate_view::stage::{ClusterView, Layer, Layers, cluster_view};
 
 fn example(id: &str, at_ms: u64) -> ClusterView {
     let mut run = open_scenario(&catalog::by_id(id).expect("the example exists"));

@@ -13,7 +13,7 @@ use quorate_sim::scenario::{Scenario, permalink};
 use quorate_test_support::Undo as _;
 use quorate_test_support::random_actions::{ALL_ACTIONS, RandomActions};
 use quorate_test_support::{all_scenarios, millis, open_scenario, tier};
-use quorate_view::{NodeDetail, cluster_view};
+use quorate_view::stage::{NodeDetail, cluster_view};
 
 /// Encodes the run as a permalink and opens that link.
 fn reopen_via_link(run: &Run) -> Run {

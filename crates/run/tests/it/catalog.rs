@@ -7,9 +7,10 @@ use quorate_protocol_api::PropertyId;
 use quorate_run::{PropertyStatus, Run, open};
 use quorate_sim::scenario::{Scenario, parse};
 use quorate_test_support::{all_scenarios, list_repo_dir};
+use quorate_view::diagram::{MarkerKind, timeline};
 use quorate_view::expect::check_expectations;
+use quorate_view::stage::cluster_view;
 use quorate_view::status::{StatusKind, diagnosed_status};
-use quorate_view::{MarkerKind, cluster_view, timeline};
 
 /// A time by which every bundled scenario has finished.
 const END: Micros = Micros::from_millis(12_000);

@@ -9,7 +9,7 @@ use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::Scenario;
 use quorate_test_support::{all_protocols, is_built_in, par_map, repo_path};
-use quorate_view::cluster_view;
+use quorate_view::stage::cluster_view;
 
 /// Generates a few random faults and repairs per second, for the first five seconds.
 fn random_faults(seed: u64, nodes: u8) -> Vec<TimedAction> {

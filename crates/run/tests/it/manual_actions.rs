@@ -10,7 +10,7 @@ use quorate_sim::scenario::permalink;
 use quorate_sim::scenario::tree::BranchTree;
 use quorate_test_support::Undo as _;
 use quorate_test_support::{millis, open_link};
-use quorate_view::cluster_view;
+use quorate_view::stage::cluster_view;
 
 /// Returns the default scenario with manual crashes of node 3 and then node 4.
 fn run_with_manual_crashes() -> Run {

@@ -16,7 +16,7 @@ use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 use quorate_test_support::any_scenario::random_scenario;
 use quorate_test_support::{all_protocols, is_built_in, tier};
-use quorate_view::cluster_view;
+use quorate_view::stage::cluster_view;
 
 /// Long enough for an election, a client retry and a vote.
 const RESPONSE_TIMEOUT: Micros = Micros::from_millis(30_000);

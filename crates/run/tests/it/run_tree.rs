@@ -18,7 +18,8 @@ use quorate_sim::scenario::{Scenario, permalink};
 use quorate_test_support::Undo as _;
 use quorate_test_support::random_actions::{ALL_ACTIONS, RandomActions};
 use quorate_test_support::{millis, open_scenario, scenario_with, tier};
-use quorate_view::{cluster_view, in_flight_messages, message_detail};
+use quorate_view::diagram::message_detail;
+use quorate_view::stage::{cluster_view, in_flight_messages};
 
 /// Formats all observable state at the cursor, for comparison.
 fn snapshot(run: &Run) -> String {

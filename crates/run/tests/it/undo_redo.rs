@@ -9,7 +9,7 @@ use quorate_sim::scenario::permalink;
 use quorate_sim::scenario::tree::{BranchTree, MAX_BRANCHES};
 use quorate_test_support::Undo as _;
 use quorate_test_support::{all_scenarios, millis, open_link};
-use quorate_view::cluster_view;
+use quorate_view::stage::cluster_view;
 
 fn kill(node: u8) -> Action {
     Action::Kill(NodeId(node))

@@ -5,7 +5,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::tree::BranchAction;
-use quorate_view::{ClientDetail, ClusterView};
+use quorate_view::stage::{ClientDetail, ClusterView};
 
 use crate::{ActiveRun, Document, PointerMode, Selection};
 

@@ -34,10 +34,9 @@ use quorate_run::{Replay, Run};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::ScenarioFile;
 use quorate_sim::scenario::tree::BranchAction;
-use quorate_view::InFlightMessage;
 use quorate_view::spotlight::UserChoice;
+use quorate_view::stage::{InFlightMessage, Layer, Layers};
 use quorate_view::status::{Advice, Status};
-use quorate_view::{Layer, Layers};
 
 use crate::document::Viewpoint;
 use crate::extension::{Constraints, ExtensionState, ScenarioKind};

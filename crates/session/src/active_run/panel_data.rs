@@ -8,10 +8,11 @@ use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::{NodeViewModel, ProtocolInfo, RoleKind};
 use quorate_run::probe::Diagnosis;
 use quorate_run::{BranchId, BranchSummary, ClientOp, PropertyState, Run, RunPosition};
+use quorate_view::facts::{Side, Standing};
 use quorate_view::outcome::ClientOutcome;
 use quorate_view::spotlight::{Spotlight, UserChoice};
+use quorate_view::stage::{ClusterView, Layer, Layers, NodeLabels, cluster_view_showing};
 use quorate_view::status::{Status, status};
-use quorate_view::{ClusterView, Layer, Layers, NodeLabels, Side, Standing, cluster_view_showing};
 
 use crate::Hidden;
 

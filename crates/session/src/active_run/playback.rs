@@ -2,7 +2,7 @@
 
 use quorate_core::ids::Micros;
 use quorate_run::Deadline;
-use quorate_view::pace::{Frame, is_worth_watching};
+use quorate_view::playback::pace::{Frame, is_worth_watching};
 
 use super::{ActiveRun, Hold, PanelData, Simulation};
 use crate::Clock;

@@ -13,9 +13,9 @@ use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_run::{Run, catalog, registry};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::cluster_sizes::NODES_PARAM;
+use quorate_view::stage::cluster_sizes::NODES_PARAM;
+use quorate_view::stage::{cluster_view, in_flight_messages};
 use quorate_view::status::{StatusKind, status};
-use quorate_view::{cluster_view, in_flight_messages};
 
 use super::setup::remove_conflicts;
 use crate::{Document, Origin, Storage, storage};

@@ -7,8 +7,8 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Key;
 use quorate_protocol_api::view_model::FeaturedTool;
 use quorate_sim::action::Action;
-use quorate_view::message_detail;
-use quorate_view::rules::StepRules;
+use quorate_view::diagram::message_detail;
+use quorate_view::facts::rules::StepRules;
 
 use super::ActiveRun;
 use crate::input::commands::tool_action;

@@ -39,7 +39,7 @@ use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_run::{BranchId, catalog, protocol_info, protocol_with_info};
 use quorate_sim::action::TimedAction;
 use quorate_sim::scenario::{ClientSettings, NetworkSettings, Scenario};
-use quorate_view::cluster_sizes::NODES_PARAM;
+use quorate_view::stage::cluster_sizes::NODES_PARAM;
 
 use super::compare::with_setup;
 use super::edit::Edited;

@@ -7,10 +7,10 @@ use quorate_protocol_api::params::{ParamKind, ParamValue};
 use quorate_run::probe::Diagnosis;
 use quorate_run::{Run, RunPosition, first_new_violation};
 use quorate_sim::scenario::Scenario;
-use quorate_view::pace::Track;
-use quorate_view::rules::{StepRules, latest_step_rules, message_rules};
+use quorate_view::facts::rules::{StepRules, latest_step_rules, message_rules};
+use quorate_view::playback::pace::Track;
 use quorate_view::spotlight::UserChoice;
-use quorate_view::{InFlightMessage, Layers, in_flight_messages};
+use quorate_view::stage::{InFlightMessage, Layers, in_flight_messages};
 
 use super::PanelData;
 use crate::memo::Memo;

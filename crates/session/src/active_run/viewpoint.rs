@@ -88,7 +88,7 @@ impl ActiveRun {
     /// Carries the layout, pane, key and selected node or client over from `old`, the viewpoint of
     /// the run that this one replaces. Each is kept only if it applies to this run.
     ///
-    /// `needed_ring` is [`needs_ring`](quorate_view::ClusterView::needs_ring) of the old run. If
+    /// `needed_ring` is [`needs_ring`](quorate_view::stage::ClusterView::needs_ring) of the old run. If
     /// only the new run needs the ring, for example because it has shards, the old layout is not
     /// kept.
     pub(crate) fn keep_looking(&mut self, old: &Viewpoint, needed_ring: bool) {

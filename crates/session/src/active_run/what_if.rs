@@ -9,7 +9,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::AdminCommand;
 use quorate_sim::action::{Action, TimedAction};
-use quorate_view::{Ending, find_ending};
+use quorate_view::playback::{Ending, find_ending};
 
 use super::ActiveRun;
 use crate::memo::Memo;

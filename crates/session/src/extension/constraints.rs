@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorate_core::ids::{Micros, NodeId};
 use quorate_run::MessageId;
 use quorate_sim::scenario::file::Caption;
-use quorate_view::Layers;
+use quorate_view::stage::Layers;
 
 use super::NamedControls;
 use crate::playback::Stop;

@@ -3,7 +3,7 @@
 use quorate_core::ids::{ClientId, MAX_CLIENTS, NodeId, NodeSet};
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_sim::action::Action;
-use quorate_view::{ClientDetail, ClusterView};
+use quorate_view::stage::{ClientDetail, ClusterView};
 
 use crate::Selection;
 

@@ -6,7 +6,7 @@ use quorate_core::msg;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_sim::action::{Action, LinkOverride};
 use quorate_sim::byzantine::default_twin_peers;
-use quorate_view::{ClusterView, NodeDetail};
+use quorate_view::stage::{ClusterView, NodeDetail};
 
 use crate::{PendingTool, Selection};
 

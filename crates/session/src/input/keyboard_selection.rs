@@ -4,7 +4,7 @@ use quorate_core::ids::{Endpoint, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_run::Run;
-use quorate_view::{ClusterView, in_flight_messages};
+use quorate_view::stage::{ClusterView, in_flight_messages};
 
 use crate::Selection;
 

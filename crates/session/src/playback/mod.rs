@@ -10,7 +10,7 @@ pub mod tour;
 
 use quorate_core::ids::Micros;
 use quorate_run::Deadline;
-use quorate_view::pace::Frame;
+use quorate_view::playback::pace::Frame;
 
 use crate::{ActiveRun, Clock, PanelData, Simulation};
 use speed::{Speed, SpeedControl};

@@ -1,4 +1,4 @@
-//! The speed that the user has chosen. It multiplies the [pace](quorate_view::pace).
+//! The speed that the user has chosen. It multiplies the [pace](quorate_view::playback::pace).
 
 use serde::{Deserialize, Serialize};
 

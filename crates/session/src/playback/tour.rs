@@ -9,7 +9,7 @@ use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_run::BranchId;
 use quorate_sim::scenario::file::Caption;
-use quorate_view::pace::reading_ms;
+use quorate_view::playback::pace::reading_ms;
 use serde::{Deserialize, Serialize};
 
 use super::Stop;

@@ -5,7 +5,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::RequestId;
 
-use quorate_view::message_detail;
+use quorate_view::diagram::message_detail;
 
 use super::Player;
 use crate::{Announcement, BrowserEffect, Seek, Selection};

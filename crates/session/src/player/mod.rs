@@ -149,7 +149,9 @@ impl Player {
     /// it may no longer describe the stage.
     pub fn is_caption_outdated(&self) -> bool {
         let caption = self.narrator().caption(self.view);
-        caption.is_some_and(|it| quorate_view::is_caption_outdated(self.active_run.run(), it.at))
+        caption.is_some_and(|it| {
+            quorate_view::playback::is_caption_outdated(self.active_run.run(), it.at)
+        })
     }
 
     /// Returns `true` if no author's text describes the run in its current form, as in a sandbox or

@@ -8,7 +8,7 @@ use quorate_protocol_api::params::ParamValue;
 use quorate_run::BranchId;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::cluster_sizes::ClusterSizes;
+use quorate_view::stage::cluster_sizes::ClusterSizes;
 
 use super::Player;
 use crate::active_run::sandbox;

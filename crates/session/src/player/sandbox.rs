@@ -7,7 +7,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_run::catalog;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::pace::reading_ms;
+use quorate_view::playback::pace::reading_ms;
 
 use super::Player;
 use crate::active_run::presets::Presets;

@@ -4,8 +4,8 @@ use quorate_core::i18n::{render, t};
 use quorate_core::{key, msg};
 use quorate_protocol_api::quorum::majority;
 use quorate_sim::scenario::file::Caption;
-use quorate_view::Layer;
 use quorate_view::outcome::{Activity, Severity};
+use quorate_view::stage::Layer;
 use quorate_view::status::{LineText, Reader, Status, StatusLine, StatusText};
 
 use super::Player;

@@ -8,7 +8,7 @@ use quorate_core::msg;
 use quorate_run::search::{Counterexample, Symptom, TraceStep};
 use quorate_run::{BranchId, Run};
 use quorate_sim::action::Action;
-use quorate_view::{EventKind, EventSummary, retained_event};
+use quorate_view::diagram::{EventKind, EventSummary, retained_event};
 use serde::{Deserialize, Serialize};
 
 /// Playback gives the shortest step of a counterexample as much real time as a typical message

@@ -20,14 +20,15 @@ use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::Scenario;
 use quorate_test_support::random_actions::{OUTAGES, REQUESTS, RandomActions};
 use quorate_test_support::{install_python, millis, open_scenario, par_map, tier};
-use quorate_view::count::Transit;
+use quorate_view::diagram::sequence::{Detail, sequence};
 use quorate_view::outcome::Answer;
-use quorate_view::protocol_choices::protocol_choices;
-use quorate_view::sequence::{Detail, sequence};
+use quorate_view::playback::{NarrationStop, narrate};
 use quorate_view::spotlight::UserChoice;
+use quorate_view::stage::count::Transit;
+use quorate_view::stage::protocol_choices::protocol_choices;
+use quorate_view::stage::{ClusterView, probed_cluster_view};
 use quorate_view::status::{Reader, status};
 use quorate_view::wording::Tone;
-use quorate_view::{ClusterView, NarrationStop, narrate, probed_cluster_view};
 
 const ACTIONS_PER_RUN: usize = 8;
 /// The times after each action at which the screen is read, unless the next action comes first.

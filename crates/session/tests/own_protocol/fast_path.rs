@@ -8,7 +8,7 @@ use quorate_sim::scenario::Scenario;
 use quorate_test_support::{millis, scenario_with};
 use quorate_view::outcome::RequestOutcome;
 use quorate_view::spotlight::UserChoice;
-use quorate_view::{cluster_view, probed_cluster_view};
+use quorate_view::stage::{cluster_view, probed_cluster_view};
 
 use crate::{play, sentence, write};
 

@@ -4,7 +4,7 @@ use expect_test::expect_file;
 use quorate_core::i18n::{Lang, t};
 use quorate_protocol_api::prelude::*;
 use quorate_sim::action::Action;
-use quorate_view::cluster_view;
+use quorate_view::stage::cluster_view;
 
 use crate::two_rounds::Defect;
 use crate::{play, scenario, screens, write};

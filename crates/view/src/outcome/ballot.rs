@@ -10,8 +10,8 @@ use quorate_protocol_api::view_model::{MessageKind, TallyView};
 use quorate_run::Run;
 use quorate_run::record::{RecordedMessage, TallyRecord};
 
-use crate::cluster::{arrival_in, message_kind};
-use crate::rules::step_rules;
+use crate::facts::messages::{arrival_in, message_kind};
+use crate::facts::rules::step_rules;
 
 /// Limits a search of the tallies, so that its cost does not grow with the run.
 pub(crate) const MAX_RECORDS_SEARCHED: usize = 2_048;

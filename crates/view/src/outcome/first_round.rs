@@ -8,7 +8,7 @@ use quorate_run::record::RecordedMessage;
 use quorate_run::{RequestState, Run};
 use quorate_sim::observer::SimEvent;
 
-use crate::pace::is_slow;
+use crate::facts::delays::is_slow;
 
 /// The longest chain of messages that is traced back to its cause.
 const MAX_HOPS: usize = 8;

@@ -15,8 +15,8 @@ use super::{
     Activity, Answer, Commit, DiscardCause, Judge, Reason, RequestProgress, RequestSummary,
     first_round,
 };
-use crate::cluster::messages_since;
-use crate::lies::Lie;
+use crate::facts::lies::Lie;
+use crate::facts::messages::messages_since;
 
 /// Everything that the screen says about a request.
 #[derive(Clone, PartialEq, Debug)]

@@ -13,7 +13,7 @@ use quorate_run::{RequestState, Run, WriteFate};
 
 use super::order::older_writes;
 use super::{Answer, Severity};
-use crate::{LinkFault, Side, Standing};
+use crate::facts::{LinkFault, Side, Standing};
 
 /// Whether one side of the network can serve requests after the last fault or repair, and the facts behind
 /// that.

@@ -9,7 +9,8 @@ use quorate_protocol_api::view_model::TallyView;
 use quorate_run::Run;
 use quorate_sim::fault_state::FaultState;
 
-use crate::{ClusterView, Standing};
+use crate::facts::Standing;
+use crate::stage::ClusterView;
 
 /// The fault that keeps a voter from answering a collector.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -14,7 +14,7 @@ use quorate_run::tallies::Tallies;
 use quorate_run::{RequestState, Run};
 
 use super::is_under_way;
-use crate::cluster::{message_kind, messages_since};
+use crate::facts::messages::{message_kind, messages_since};
 use crate::outcome::Judge;
 
 /// The number of a side's most recent internal votes that are considered for display. An *internal vote* is

@@ -11,18 +11,21 @@ mod choice;
 mod pair;
 mod pairing;
 mod quorum;
+pub mod request_row;
 mod scene;
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId};
+use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::view_model::{Counting, TallyView};
 use quorate_run::probe::Diagnosis;
 use quorate_run::record::TallyRecord;
 use quorate_run::tallies::Tallies;
 use quorate_run::{RequestState, Run, WriteFate};
 
-use crate::Side;
+use crate::facts::Side;
+use crate::facts::sides::sides;
 use crate::outcome::{Assessor, Attempt, DiscardCause, Judge, RequestOutcome, RequestProgress};
 use choice::SideAttempts;
 pub use pair::{QuorumPair, Relation};
@@ -191,6 +194,22 @@ impl Spotlight {
         let mut attempts = self.attempts.iter();
         attempts.any(|shown| shown.conflicting_commands().any(|other| other == command))
     }
+}
+
+/// Returns the spotlight that `cluster_view_showing` would have for `choice` without a diagnosis, but does
+/// not build the rest of the `ClusterView`.
+pub(crate) fn spotlight_at_cursor(run: &Run, choice: UserChoice) -> Spotlight {
+    let requests: Vec<_> = run.recent_requests().collect();
+    let faults = run.cursor().world.network.faults();
+    let assessor = Assessor {
+        run,
+        info: &run.protocol().info(),
+        sides: &sides(run, &faults),
+        faults: &faults,
+        recent: &requests,
+        diagnosis: None,
+    };
+    Spotlight::new(&Tallies::new(run), &assessor, choice)
 }
 
 /// Chooses the scene of each side.

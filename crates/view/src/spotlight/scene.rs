@@ -3,7 +3,7 @@
 //! After a request, a side shows that request. After a fault or repair, it shows a request that this has
 //! blocked or unblocked, or the election that it has caused, and otherwise its present condition. No fault or
 //! repair displaces a lost write, a conflict or a violated guarantee. All other requests are left to the
-//! [row](crate::request_row). In manual mode, every delivery and timeout is an action, so a side shows the
+//! [row](crate::spotlight::request_row). In manual mode, every delivery and timeout is an action, so a side shows the
 //! tally that has changed last. Otherwise, it shows an attempt at the step that completes its quorum, even if
 //! that step also starts the next attempt.
 

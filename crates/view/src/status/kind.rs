@@ -9,8 +9,8 @@ use quorate_run::Run;
 
 use super::lines::{lost_keys, obstacle};
 use super::{StatusKind, StatusLine};
-use crate::ClusterView;
 use crate::outcome::{Activity, Commit, RequestProgress};
+use crate::stage::ClusterView;
 
 pub(super) fn derive(run: &Run, cluster: &ClusterView, is_violated: bool) -> StatusKind {
     if run.newly_lost_write().is_some() {

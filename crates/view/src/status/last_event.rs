@@ -12,7 +12,7 @@ use quorate_sim::action::{Action, MessageKey};
 use quorate_sim::observer::{DeliveryStatus, SimEvent};
 
 use super::StatusLine;
-use crate::cluster::{messages_since, recorded_message_view};
+use crate::facts::messages::{messages_since, recorded_message_view};
 use crate::outcome::{Activity, Commit, RequestProgress};
 use crate::wording::{Statement, sentences};
 

@@ -7,8 +7,8 @@ use quorate_run::record::FaultEffect;
 use quorate_run::{Run, endpoint_label};
 use quorate_sim::action::Action;
 
-use crate::ClusterView;
 use crate::outcome::order::response_step;
+use crate::stage::ClusterView;
 
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(super) struct LastFault {

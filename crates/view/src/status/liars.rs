@@ -10,9 +10,9 @@ use quorate_run::record::{MarkerEvent, RecordedMessage};
 use quorate_sim::action::Action;
 
 use super::Remark;
-use crate::cluster::{message_kind, messages_since, recorded_message_view};
-use crate::lies::Lie;
-use crate::{ClusterView, NodeDetail};
+use crate::facts::lies::Lie;
+use crate::facts::messages::{message_kind, messages_since, recorded_message_view};
+use crate::stage::{ClusterView, NodeDetail};
 
 /// The lies that a node has told since the latest request began. There is at least one.
 #[derive(Clone, PartialEq, Debug)]

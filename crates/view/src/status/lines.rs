@@ -5,12 +5,12 @@ use std::cmp::Reverse;
 use quorate_run::{PropertyState, Run};
 
 use super::{Dissent, StatusLine};
-use crate::ClusterView;
 use crate::outcome::{
     Activity, Attempt, AttemptOutcome, RequestOutcome, RequestProgress, Severity, SideAvailability,
 };
-use crate::shards::KeyReach;
 use crate::spotlight::{Scene, Topic};
+use crate::stage::ClusterView;
+use crate::stage::shards::KeyReach;
 
 pub(super) const MAX_LINES: usize = 2;
 

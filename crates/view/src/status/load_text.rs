@@ -4,8 +4,8 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 
-use crate::load::{LoadView, NodeLoadView, StalledClients};
-use crate::shards::{KeyReach, describe_lost_keys};
+use crate::stage::load::{LoadView, NodeLoadView, StalledClients};
+use crate::stage::shards::{KeyReach, describe_lost_keys};
 use crate::wording::sentences;
 
 /// The percentage points by which the busiest nodes must lead the rest to be called the bottleneck.

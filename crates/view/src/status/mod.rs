@@ -5,6 +5,7 @@
 //! that last step every claim is data, which tests can check against the nodes. The screen shows the
 //! [sentence](Status::sentence) that condenses the status, and the full status only on request.
 
+mod advice;
 mod kind;
 mod last_event;
 mod last_fault;
@@ -16,6 +17,7 @@ mod replies;
 mod sentence;
 mod text;
 
+pub use advice::{Advice, Tolerance};
 pub use last_event::LastEvent;
 use last_fault::LastFault;
 pub use liars::ToldLies;
@@ -30,17 +32,16 @@ pub use replies::DifferentReplies;
 pub use sentence::Reader;
 pub use text::{LineText, StatusText};
 
-pub use crate::advice::{Advice, Tolerance};
-use crate::load::LoadView;
 use crate::outcome::{
     Attempt, AttemptOutcome, Condition, Contrast, NoVote, RequestOutcome, RequestProgress,
     Severity, SideAvailability, StaleLeader, WriteRemark,
 };
-use crate::request_row::RequestRow;
-use crate::shards::KeyReach;
 use crate::spotlight::UserChoice;
+use crate::spotlight::request_row::RequestRow;
+use crate::stage::load::LoadView;
+use crate::stage::shards::KeyReach;
+use crate::stage::{ClusterView, Layer, Layers, probed_cluster_view};
 use crate::wording::Vocabulary;
-use crate::{ClusterView, Layer, Layers, advice, probed_cluster_view};
 use quorate_protocol_api::inspect::Inspect as _;
 
 /// What the cluster is doing, and what the user can do about it.

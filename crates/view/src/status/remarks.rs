@@ -7,12 +7,12 @@ use quorate_run::Run;
 
 use super::lines::{dissent, lost_keys};
 use super::{DifferentReplies, Remark, StatusLine};
-use crate::ClusterView;
 use crate::outcome::doubt::{blocking_doubt, current_doubt};
 use crate::outcome::{
     Attempt, NoVote, Reason, RequestOutcome, RequestProgress, SideAvailability, StaleLeader,
     WriteRemark,
 };
+use crate::stage::ClusterView;
 
 /// Returns the quorum behind the read that `line` reports, if it matters which nodes answer.
 fn read_quorum(line: &StatusLine, cluster: &ClusterView) -> Option<NodeSet> {

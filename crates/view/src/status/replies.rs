@@ -10,8 +10,8 @@ use quorate_run::Run;
 use quorate_run::properties::violations::describe_value;
 
 use super::StatusLine;
-use crate::ClusterView;
 use crate::outcome::{RequestOutcome, RequestProgress};
+use crate::stage::ClusterView;
 use crate::wording::sentences;
 
 /// The replies to a read that has returned.

@@ -4,7 +4,6 @@
 //! has both "x = 1 is committed" for the flowchart and "committed" for the ring and the sequence diagram.
 //! Nothing here looks at the run, so the words cannot claim more than the outcome does.
 
-mod advice;
 mod answer;
 pub(crate) mod attempt;
 mod client;

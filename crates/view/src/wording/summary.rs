@@ -4,7 +4,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 
 use crate::outcome::{Answer, RequestSummary};
-use crate::request_row::{EntryTone, RequestEntry, RequestRow};
+use crate::spotlight::request_row::{EntryTone, RequestEntry, RequestRow};
 
 impl RequestRow {
     /// Returns a label with the number of requests that are not listed, or `None` if all are listed.

@@ -7,9 +7,9 @@ use quorate_run::outlook::{RequestOutlook, request_outlook};
 use quorate_run::{Run, catalog};
 use quorate_sim::action::Action;
 use quorate_test_support::{millis, open_scenario, scenario_with};
-use quorate_view::cluster_sizes::ClusterSizes;
-use quorate_view::cluster_view;
 use quorate_view::outcome::ClientOutcome;
+use quorate_view::stage::cluster_sizes::ClusterSizes;
+use quorate_view::stage::cluster_view;
 use quorate_view::status::{Remark, diagnosed_status};
 
 use crate::write_status::{

@@ -15,7 +15,7 @@ use quorate_run::{PropertyState, PropertyStatus, Run, catalog, open, registry};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::parse::scenario_file;
-use quorate_view::cluster_view;
+use quorate_view::stage::cluster_view;
 use quorate_view::status::{StatusKind, status};
 
 /// Returns the protocol's first preset, without scheduled actions or background load. An empty

@@ -10,11 +10,12 @@ use quorate_sim::action::Action;
 use quorate_sim::delay::Delay;
 use quorate_sim::scenario::Scenario;
 use quorate_test_support::scenario_with;
-use quorate_view::count::Transit;
+use quorate_view::diagram::message_detail;
 use quorate_view::outcome::{Activity, Commit, RequestOutcome, RequestProgress};
-use quorate_view::phases::PhaseChartState;
+use quorate_view::stage::count::Transit;
+use quorate_view::stage::phases::PhaseChartState;
+use quorate_view::stage::{cluster_view, in_flight_messages};
 use quorate_view::status::{Status, StatusKind, StatusLine, diagnosed_status};
-use quorate_view::{cluster_view, in_flight_messages, message_detail};
 
 fn vote(mode: &str, threshold: &str) -> Scenario {
     let mut scenario = catalog::vote(mode, 5);

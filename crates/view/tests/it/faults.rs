@@ -5,8 +5,8 @@ use quorate_protocol_api::host::NodeStatus;
 use quorate_run::Run;
 use quorate_sim::action::{Action, LinkOverride};
 use quorate_test_support::{open_scenario, scenario_with};
-use quorate_view::sequence::{Detail, sequence};
-use quorate_view::{FaultInterval, timeline};
+use quorate_view::diagram::sequence::{Detail, sequence};
+use quorate_view::diagram::{FaultInterval, timeline};
 
 use crate::write_status::act;
 

@@ -4,8 +4,8 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_test_support::{all_scenarios, millis, open_scenario};
-use quorate_view::count::{Count, Hue};
-use quorate_view::{ClusterView, NodeFill, cluster_view};
+use quorate_view::stage::count::{Count, Hue};
+use quorate_view::stage::{ClusterView, NodeFill, cluster_view};
 
 use crate::flow::settled_run;
 use crate::write_status::{request_at, wait, write_command};

@@ -12,14 +12,14 @@ use quorate_run::Run;
 use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
 use quorate_test_support::{all_scenarios, millis, open_scenario, scenario_with};
-use quorate_view::count::{Transit, Vote};
-use quorate_view::flow::{Chart, Seats, StepState};
-use quorate_view::request_row::rewind_to_outcome;
 use quorate_view::spotlight::UserChoice;
-use quorate_view::wording::{Tone, Wordings};
-use quorate_view::{
+use quorate_view::spotlight::request_row::rewind_to_outcome;
+use quorate_view::stage::count::{Transit, Vote};
+use quorate_view::stage::flow::{Chart, Seats, StepState};
+use quorate_view::stage::{
     ClusterView, NodeFill, NodeLook, UnappliedWrite, cluster_view, cluster_view_showing,
 };
+use quorate_view::wording::{Tone, Wordings};
 
 use crate::write_status::{self, act, request_at, wait, write_command};
 

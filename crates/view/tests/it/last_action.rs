@@ -5,8 +5,8 @@ use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key};
 use quorate_run::Run;
 use quorate_sim::action::Action;
-use quorate_view::cluster_view;
-use quorate_view::sequence::{Detail, SequenceLog, SequenceRow, sequence};
+use quorate_view::diagram::sequence::{Detail, SequenceLog, SequenceRow, sequence};
+use quorate_view::stage::cluster_view;
 use quorate_view::status::diagnosed_status;
 use quorate_view::wording::Tone;
 

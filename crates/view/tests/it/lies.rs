@@ -6,8 +6,8 @@ use quorate_run::{Run, registry};
 use quorate_sim::action::Action;
 use quorate_sim::byzantine::default_twin_peers;
 use quorate_test_support::{open_scenario, scenario_with};
-use quorate_view::lies::Lie;
-use quorate_view::sequence::{Detail, ShownRow, sequence};
+use quorate_view::diagram::sequence::{Detail, ShownRow, sequence};
+use quorate_view::facts::lies::Lie;
 use quorate_view::status::{Remark, diagnosed_status};
 
 use crate::write_status::{act, write};

@@ -6,8 +6,8 @@ use quorate_core::op::{AdminCommand, Command, Key};
 use quorate_run::{Run, WriteFate};
 use quorate_sim::action::Action;
 use quorate_test_support::{load_test, millis, open_scenario, scenario_with};
-use quorate_view::cluster_view;
-use quorate_view::load::LoadView;
+use quorate_view::stage::cluster_view;
+use quorate_view::stage::load::LoadView;
 use quorate_view::status::{StatusKind, diagnosed_status};
 
 const SHARDED: [(&str, &str); 3] = [("nodes", "9"), ("replicas", "3"), ("placement", "ring")];

@@ -7,11 +7,11 @@ use quorate_run::{Run, catalog};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 use quorate_test_support::{fixture_scenario, millis, open_scenario};
-use quorate_view::manual::{paused_timers, waiting_broadcasts};
-use quorate_view::sequence::{Detail, RowContent, sequence};
-use quorate_view::spacetime::spacetime;
+use quorate_view::diagram::sequence::{Detail, RowContent, sequence};
+use quorate_view::diagram::spacetime::spacetime;
+use quorate_view::stage::manual::{paused_timers, waiting_broadcasts};
+use quorate_view::stage::{UnappliedWrite, cluster_view};
 use quorate_view::status::{LastEvent, Remark, StatusLine, diagnosed_status};
-use quorate_view::{UnappliedWrite, cluster_view};
 
 use crate::write_status::{A, act, cluster, request_at, wait, write_command};
 

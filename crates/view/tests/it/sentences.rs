@@ -5,7 +5,7 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Key};
 use quorate_run::Run;
 use quorate_sim::action::Action;
-use quorate_view::cluster_view;
+use quorate_view::stage::cluster_view;
 use quorate_view::status::{Reader, diagnosed_status};
 
 use crate::flow::settled_run;

@@ -3,7 +3,7 @@
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_sim::action::Action;
 use quorate_test_support::{open_scenario, scenario_with};
-use quorate_view::cluster_view;
+use quorate_view::stage::cluster_view;
 
 use crate::write_status::act;
 

@@ -5,8 +5,8 @@ use quorate_run::catalog::{by_id, default_for_protocol};
 use quorate_run::open;
 use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
-use quorate_view::MarkerKind;
-use quorate_view::spacetime::{DiagramEvent, spacetime};
+use quorate_view::diagram::MarkerKind;
+use quorate_view::diagram::spacetime::{DiagramEvent, spacetime};
 
 #[test]
 fn delivered_messages_end_at_their_receive_event() {

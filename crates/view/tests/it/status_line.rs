@@ -6,9 +6,9 @@ use quorate_protocol_api::tally::Tally;
 use quorate_run::{catalog, open, registry};
 use quorate_sim::scenario::Scenario;
 use quorate_test_support::{EXTRA_PROTOCOLS, all_scenarios, tier};
-use quorate_view::cluster_view;
 use quorate_view::outcome::{Activity, Attempt, Commit, RequestOutcome, RequestProgress};
-use quorate_view::phases::PhaseChartState;
+use quorate_view::stage::cluster_view;
+use quorate_view::stage::phases::PhaseChartState;
 use quorate_view::status::{StatusLine, status};
 
 /// Runs the first three seconds of a scenario. After each event, records the node that is counting

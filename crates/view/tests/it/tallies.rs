@@ -15,7 +15,8 @@ use quorate_test_support::any_scenario::random_scenario;
 use quorate_test_support::random_actions::{OUTAGES, REQUESTS, RandomActions};
 use quorate_test_support::{all_protocols, tier};
 use quorate_test_support::{open_scenario, scenario_with};
-use quorate_view::{NodeDetail, TallyView, cluster_view};
+use quorate_view::facts::TallyView;
+use quorate_view::stage::{NodeDetail, cluster_view};
 
 fn advance_ms(run: &mut Run, millis: u64) {
     let now = run.position().at;

@@ -4,8 +4,8 @@ use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_test_support::{millis, open_scenario, scenario_with};
-use quorate_view::cluster_view;
 use quorate_view::outcome::{Absence, VoterState};
+use quorate_view::stage::cluster_view;
 
 #[test]
 fn voter_is_cut_off_exactly_if_its_link_to_the_collector_is() {

@@ -9,11 +9,11 @@ use quorate_run::probe::diagnose;
 use quorate_run::{Run, catalog, open};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
-use quorate_view::manual::waiting_broadcasts;
 use quorate_view::outcome::Severity;
 use quorate_view::spotlight::UserChoice;
+use quorate_view::stage::manual::waiting_broadcasts;
+use quorate_view::stage::{cluster_view, cluster_view_showing};
 use quorate_view::status::{Advice, StatusKind, StatusLine, Tolerance, diagnosed_status, status};
-use quorate_view::{cluster_view, cluster_view_showing};
 
 pub const A: ClientId = ClientId(0);
 pub const B: ClientId = ClientId(1);

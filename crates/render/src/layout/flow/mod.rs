@@ -10,8 +10,8 @@ mod rows;
 mod voters;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
-use quorate_view::Layer;
-use quorate_view::flow::Routing;
+use quorate_view::stage::Layer;
+use quorate_view::stage::flow::Routing;
 
 use super::StageLayout;
 use super::clients::place_clients;

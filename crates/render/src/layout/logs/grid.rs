@@ -10,7 +10,7 @@ use quorate_core::ids::NodeId;
 use quorate_core::op::{Command, RequestId};
 use quorate_protocol_api::Slot;
 use quorate_protocol_api::view_model::LogViewModel;
-use quorate_view::ClusterView;
+use quorate_view::stage::ClusterView;
 
 use super::HEADER_HEIGHT;
 use crate::geometry::cubic::CubicBezier;

@@ -5,7 +5,7 @@
 //! columns or its own band, if the stage is high enough for that.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_view::Side;
+use quorate_view::facts::Side;
 
 use super::{HEADER_HEIGHT, MIN_FULL_ROW_HEIGHT, Rows, key_height};
 use crate::geometry::{Rect, point};

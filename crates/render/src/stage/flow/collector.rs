@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::{render, render_capitalized};
 use quorate_protocol_api::host::NodeStatus;
-use quorate_view::NodeDetail;
+use quorate_view::stage::NodeDetail;
 
 use super::{BORDER_WIDTH, CORNER_RADIUS, ChartPainter, text};
 use crate::geometry::outline::Outline;

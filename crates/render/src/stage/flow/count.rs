@@ -1,6 +1,6 @@
 //! Draws the hexagon in which the collector counts.
 
-use quorate_view::flow::Seats;
+use quorate_view::stage::flow::Seats;
 use quorate_view::wording::Tone;
 
 use super::{BORDER_WIDTH, ChartPainter};

@@ -2,9 +2,9 @@
 
 use quorate_core::ids::Endpoint;
 use quorate_sim::action::LinkOverride;
-use quorate_view::LinkFault;
-use quorate_view::count::{Transit, Vote};
-use quorate_view::flow::Voter;
+use quorate_view::facts::LinkFault;
+use quorate_view::stage::count::{Transit, Vote};
+use quorate_view::stage::flow::Voter;
 
 use super::{CORNER_RADIUS, ChartPainter, reply_color};
 use crate::geometry::cubic::CubicBezier;

@@ -9,9 +9,9 @@ mod steps;
 pub(super) mod text;
 
 use quorate_core::i18n::Lang;
-use quorate_view::ClusterView;
-use quorate_view::count::Count;
-use quorate_view::flow::Chart;
+use quorate_view::stage::ClusterView;
+use quorate_view::stage::count::Count;
+use quorate_view::stage::flow::Chart;
 use quorate_view::wording::Tone;
 
 use super::ShapeGroup;

@@ -2,8 +2,8 @@
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_view::count::Transit;
-use quorate_view::flow::Chart;
+use quorate_view::stage::count::Transit;
+use quorate_view::stage::flow::Chart;
 
 use super::{ChartPainter, text};
 use crate::geometry::{Point, Rect, point};

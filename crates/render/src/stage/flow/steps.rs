@@ -1,7 +1,7 @@
 //! Draws the chain of steps beside a flowchart: a box for each step of the protocol, with the
 //! active ones highlighted.
 
-use quorate_view::flow::StepState;
+use quorate_view::stage::flow::StepState;
 
 use super::{ChartPainter, text};
 use crate::geometry::cubic::CubicBezier;

@@ -11,7 +11,7 @@ use quorate_core::op::{Command, RequestId};
 use quorate_core::{key, msg};
 use quorate_protocol_api::Slot;
 use quorate_protocol_api::view_model::LogEntryView;
-use quorate_view::logs::EntryState;
+use quorate_view::stage::logs::EntryState;
 
 use super::indices;
 use crate::geometry::outline::Outline;

@@ -4,7 +4,7 @@
 use quorate_core::i18n::{render, t};
 use quorate_core::msg;
 use quorate_core::op::Command;
-use quorate_view::logs::{SlotState, SlotView};
+use quorate_view::stage::logs::{SlotState, SlotView};
 use quorate_view::wording::Wordings;
 
 use super::cells::rival_paint;

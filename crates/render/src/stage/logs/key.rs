@@ -4,7 +4,7 @@ use quorate_core::i18n::render;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::Slot;
-use quorate_view::logs::EntryState;
+use quorate_view::stage::logs::EntryState;
 
 use super::cells::{plate, strike, uncolored_plate};
 use super::{LogPainter, commit_mark, commit_mark_name};

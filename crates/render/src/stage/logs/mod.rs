@@ -13,8 +13,8 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::Slot;
 use quorate_protocol_api::view_model::LogViewModel;
-use quorate_view::logs::{EntryState, SlotState, SlotView};
-use quorate_view::{ClusterView, Layer, NodeDetail};
+use quorate_view::stage::logs::{EntryState, SlotState, SlotView};
+use quorate_view::stage::{ClusterView, Layer, NodeDetail};
 
 use super::{GroupKind, GroupOwner, ShapeGroup};
 use crate::geometry::outline::Outline;

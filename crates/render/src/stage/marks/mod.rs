@@ -7,8 +7,8 @@
 mod count;
 mod node;
 
-use quorate_view::NodeFill;
-use quorate_view::count::Hue;
+use quorate_view::stage::NodeFill;
+use quorate_view::stage::count::Hue;
 
 use crate::geometry::{Point, Rect, point};
 use crate::picture::{Anchor, ColorToken, Paint, Shape, TextStyle};

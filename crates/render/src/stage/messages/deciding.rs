@@ -3,7 +3,7 @@
 use quorate_core::i18n::render;
 use quorate_core::msg;
 use quorate_run::Run;
-use quorate_view::Layer;
+use quorate_view::stage::Layer;
 
 use super::DrawContext;
 use super::part::Site;

@@ -7,7 +7,7 @@ use std::f64::consts::{PI, TAU};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_protocol_api::view_model::MessageKind;
 use quorate_run::{MessageId, Run};
-use quorate_view::InFlightMessage;
+use quorate_view::stage::InFlightMessage;
 
 use super::MAX_TOKENS;
 use super::part::{Part, Site, classify};

@@ -11,7 +11,7 @@ use quorate_core::i18n::{Lang, format_command, render};
 use quorate_core::localized::{LocalizedMsg, MsgArg};
 use quorate_core::msg;
 use quorate_core::op::Command;
-use quorate_view::InFlightMessage;
+use quorate_view::stage::InFlightMessage;
 
 use super::flight::Flight;
 use super::token::{INCIDENTAL_RADIUS, PILL_FONT_SIZE, Token};

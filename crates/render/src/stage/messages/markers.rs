@@ -3,7 +3,7 @@
 
 use quorate_core::ids::Endpoint;
 use quorate_protocol_api::view_model::{MessageKind, SemanticColor};
-use quorate_view::InFlightMessage;
+use quorate_view::stage::InFlightMessage;
 
 use super::MESSAGE_RADIUS;
 use crate::geometry::outline::{MarkerShape, Outline};

@@ -21,8 +21,8 @@ use quorate_core::ids::NodeId;
 use quorate_core::op::Key;
 use quorate_protocol_api::Protocol as _;
 use quorate_run::{MessageId, Run};
-use quorate_view::shards::keys_in_transit;
-use quorate_view::{InFlightMessage, Layer, in_flight_messages};
+use quorate_view::stage::shards::keys_in_transit;
+use quorate_view::stage::{InFlightMessage, Layer, in_flight_messages};
 
 use super::{Foreground, countdowns, keys};
 use crate::geometry::outline::{MarkerShape, Outline};

@@ -4,8 +4,8 @@
 use quorate_core::ids::{Endpoint, NodeId};
 use quorate_protocol_api::view_model::MessageKind;
 use quorate_run::Run;
-use quorate_view::InFlightMessage;
-use quorate_view::flow::{Routing, message_phase, question_step};
+use quorate_view::stage::InFlightMessage;
+use quorate_view::stage::flow::{Routing, message_phase, question_step};
 
 use crate::layout::StageLayout;
 use crate::layout::count::CountAreas;

@@ -6,8 +6,9 @@ use quorate_core::ids::{ClientId, Endpoint, NodeId};
 use quorate_protocol_api::inspect::LogTransfer;
 use quorate_protocol_api::{Protocol as _, Slot, SlotContent};
 use quorate_run::Run;
-use quorate_view::logs::transfer_in;
-use quorate_view::{DeliveryStatus, InFlightMessage, LossReason};
+use quorate_view::facts::{DeliveryStatus, LossReason};
+use quorate_view::stage::InFlightMessage;
+use quorate_view::stage::logs::transfer_in;
 
 use super::part::{Context, Part};
 use crate::geometry::cubic::CubicBezier;

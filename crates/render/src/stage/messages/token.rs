@@ -9,9 +9,9 @@ use quorate_protocol_api::inspect::LogTransfer;
 use quorate_protocol_api::view_model::MessageKind;
 use quorate_run::Run;
 use quorate_run::forecast::Effect;
-use quorate_view::Layer;
-use quorate_view::count::Hue;
-use quorate_view::logs::{request_in, transfer_in};
+use quorate_view::stage::Layer;
+use quorate_view::stage::count::Hue;
+use quorate_view::stage::logs::{request_in, transfer_in};
 
 use super::flight::Flight;
 use super::label::Label;

@@ -4,7 +4,7 @@ use quorate_core::ids::NodeSet;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_protocol_api::view_model::blocktree::{BlockView, ChainTip};
-use quorate_view::blocktree::Blocktree;
+use quorate_view::stage::blocktree::Blocktree;
 
 use super::{Writer, group_nodes};
 use crate::stage::blocktree::leading_tip;

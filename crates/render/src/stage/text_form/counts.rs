@@ -4,11 +4,10 @@ use quorate_core::ids::NodeSet;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::Layer;
-use quorate_view::count::{Caption, Count, SeatRow, SeatState, quorum_caption};
-use quorate_view::flow::StepState;
-use quorate_view::spotlight::QuorumPair;
-use quorate_view::spotlight::Relation;
+use quorate_view::spotlight::{QuorumPair, Relation};
+use quorate_view::stage::Layer;
+use quorate_view::stage::count::{Caption, Count, SeatRow, SeatState, quorum_caption};
+use quorate_view::stage::flow::StepState;
 
 use super::Writer;
 use crate::layout::cards::has_condition_card;

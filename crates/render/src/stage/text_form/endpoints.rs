@@ -7,7 +7,7 @@ use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::placement::keys_label;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::{ClientDetail, Layer, NodeDetail, UnappliedWrite, describe_lease};
+use quorate_view::stage::{ClientDetail, Layer, NodeDetail, UnappliedWrite, describe_lease};
 
 use super::{MAX_SEPARATE_NODES, Writer, group_nodes};
 use crate::stage::{client, node_text};

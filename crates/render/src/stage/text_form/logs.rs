@@ -7,8 +7,8 @@ use quorate_core::op::Command;
 use quorate_protocol_api::Slot;
 use quorate_protocol_api::view_model::LogViewModel;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::logs::{EntryState, SlotState, SlotView};
-use quorate_view::{Layer, NodeDetail, UnappliedWrite};
+use quorate_view::stage::logs::{EntryState, SlotState, SlotView};
+use quorate_view::stage::{Layer, NodeDetail, UnappliedWrite};
 
 use super::{MAX_SEPARATE_NODES, Writer, group_nodes};
 use crate::stage::logs::{commit_mark_name, indices};

@@ -15,9 +15,9 @@ use quorate_core::ids::{Endpoint, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::count::Count;
-use quorate_view::flow::Chart;
-use quorate_view::{ClusterView, Layer};
+use quorate_view::stage::count::Count;
+use quorate_view::stage::flow::Chart;
+use quorate_view::stage::{ClusterView, Layer};
 
 pub use logs::LogTable;
 

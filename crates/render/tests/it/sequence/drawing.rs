@@ -7,7 +7,7 @@ use quorate_render::geometry::outline::Outline;
 use quorate_render::picture::Shape;
 use quorate_render::sequence::{Columns, ROW_HEIGHT, SequenceViewport, row_top};
 use quorate_sim::action::Action;
-use quorate_view::sequence::{Detail, NoteKind};
+use quorate_view::diagram::sequence::{Detail, NoteKind};
 
 use super::{act, advance_ms, is_note, log_of, settled_run, write_on_both_sides};
 

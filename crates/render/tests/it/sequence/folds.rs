@@ -6,7 +6,7 @@ use quorate_run::Run;
 use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
 use quorate_test_support::open_scenario;
-use quorate_view::sequence::{Detail, NoteKind, ShownRow};
+use quorate_view::diagram::sequence::{Detail, NoteKind, ShownRow};
 
 use super::{
     act, advance_ms, idle_scenario, is_note, log_of, settled_run, texts, write_on_both_sides,

@@ -13,8 +13,8 @@ use quorate_protocol_api::params::ParamValue;
 use quorate_run::{Run, catalog, open};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
-use quorate_view::cluster_view;
-use quorate_view::sequence::{Detail, NoteKind, SequenceLog, ShownRow};
+use quorate_view::diagram::sequence::{Detail, NoteKind, SequenceLog, ShownRow};
+use quorate_view::stage::cluster_view;
 
 /// Returns a scenario in which nothing happens until the test acts.
 fn idle_scenario(protocol: &str, nodes: u32) -> Scenario {

@@ -7,8 +7,8 @@ use quorate_run::{Run, open};
 use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
 use quorate_test_support::all_scenarios;
-use quorate_view::cluster_view;
-use quorate_view::sequence::{Detail, NoteKind};
+use quorate_view::diagram::sequence::{Detail, NoteKind};
+use quorate_view::stage::cluster_view;
 
 use super::{
     act, advance_ms, idle_scenario, is_note, log_of, rows_of, settled_run, texts,

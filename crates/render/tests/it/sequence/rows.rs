@@ -9,8 +9,8 @@ use quorate_render::export::{ExportFormat, RenderOptions, export, export_picture
 use quorate_render::picture::Shape;
 use quorate_run::{Run, catalog, open};
 use quorate_sim::action::Action;
-use quorate_view::sequence::{ArrowState, Detail, NoteKind};
-use quorate_view::{NodeDetail, cluster_view};
+use quorate_view::diagram::sequence::{ArrowState, Detail, NoteKind};
+use quorate_view::stage::{NodeDetail, cluster_view};
 
 use super::{
     act, advance_ms, idle_scenario, is_note, kill_two_followers, log_of, rows_of, settled_run,

@@ -2,7 +2,7 @@
 
 use quorate_render::sequence::{FocusMove, SequenceViewport, row_top};
 use quorate_test_support::{open_scenario, scenario_with};
-use quorate_view::sequence::{Detail, Fold, SequenceLog};
+use quorate_view::diagram::sequence::{Detail, Fold, SequenceLog};
 
 use super::{advance_ms, busy_run, kill_two_followers, settled_run, write};
 

@@ -6,7 +6,7 @@
 mod hold;
 
 use quorate_core::ids::Micros;
-use quorate_view::pace::Pace;
+use quorate_view::playback::pace::Pace;
 use serde::{Deserialize, Serialize};
 
 use crate::playback::Stop;

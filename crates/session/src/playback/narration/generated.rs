@@ -44,7 +44,7 @@ impl Narrator<'_> {
         } else {
             until.unwrap_or(last_action.saturating_add(NARRATION_TAIL))
         };
-        let stops = quorate_view::narrate(&scenario, until, self.is_modified());
+        let stops = quorate_view::playback::narrate(&scenario, until, self.is_modified());
         let mut captions: Vec<Caption> = stops.iter().map(caption_for).collect();
         if let (Some(last), Some(summary)) = (captions.last_mut(), self.summary()) {
             (last.en, last.zh) = (summary.en.clone(), summary.zh.clone());
@@ -53,7 +53,7 @@ impl Narrator<'_> {
     }
 }
 
-fn caption_for(stop: &quorate_view::NarrationStop) -> Caption {
+fn caption_for(stop: &quorate_view::playback::NarrationStop) -> Caption {
     let text = |lang: Lang, separator: &str| {
         let sentences: Vec<String> = stop
             .captions

@@ -9,9 +9,9 @@ use quorate_core::op::{Command, Key, Response};
 use quorate_protocol_api::Protocol as _;
 use quorate_run::Run;
 use quorate_session::ActiveRun;
+use quorate_view::diagram::sequence::{Detail, sequence};
 use quorate_view::outcome::{Answer, AttemptOutcome, Severity, SideAvailability};
-use quorate_view::request_row::{EntryTone, RequestRow};
-use quorate_view::sequence::{Detail, sequence};
+use quorate_view::spotlight::request_row::{EntryTone, RequestRow};
 use quorate_view::wording::Tone;
 
 /// Remembers what has happened, and what the screen has promised.

@@ -19,7 +19,7 @@ use quorate_sim::observer::SimEvent;
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::{all_protocols, par_map, tier};
-use quorate_view::cluster_view;
+use quorate_view::stage::cluster_view;
 
 use super::user::{TestUser, open_with_query};
 

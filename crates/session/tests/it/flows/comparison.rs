@@ -8,7 +8,7 @@ use quorate_session::files::FilesIntent;
 use quorate_session::search::SearchIntent;
 use quorate_session::share::{ShareIntent, ShareTab};
 use quorate_session::{BranchIntent, Intent, Pane, Selection, Simulation, Tool, View};
-use quorate_view::cluster_sizes::ClusterSizes;
+use quorate_view::stage::cluster_sizes::ClusterSizes;
 
 use super::setup::{kill, notice, open_example, open_explore, schedule, tree};
 use crate::flows::search_worker::SearchWorker;

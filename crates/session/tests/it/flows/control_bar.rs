@@ -2,8 +2,8 @@
 
 use quorate_core::ids::ClientId;
 use quorate_session::{Intent, MainButton, Pane, Panel, Session, Tool};
-use quorate_view::Layer;
-use quorate_view::pace::horizon;
+use quorate_view::playback::pace::horizon;
+use quorate_view::stage::Layer;
 
 use super::user::{TestUser, open_with_query};
 

@@ -11,8 +11,8 @@ use quorate_session::input::commands::heal_all;
 use quorate_session::{Intent, PendingTool, Selection, Session};
 use quorate_sim::action::Action;
 use quorate_view::outcome::{RequestOutcome, RequestProgress};
+use quorate_view::stage::{ClientDetail, ClusterView};
 use quorate_view::status::StatusLine;
-use quorate_view::{ClientDetail, ClusterView};
 
 use super::user::{Launch, TestUser, open_with_query};
 

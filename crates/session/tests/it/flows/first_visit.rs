@@ -9,7 +9,7 @@ use quorate_session::suggestion::{FilledButton, Suggestion};
 use quorate_session::{Intent, Pane, PendingTool, PointerMode, Session};
 use quorate_session_harness::film::Film;
 use quorate_sim::action::Action;
-use quorate_view::pace::reading_ms;
+use quorate_view::playback::pace::reading_ms;
 
 use super::user::{TestUser, open_with_query};
 

@@ -12,8 +12,8 @@ use quorate_session::{
     BranchIntent, Intent, Panel, RequestDraft, RequestKind, Selection, Tool, View,
 };
 use quorate_sim::action::{Action, MessageKey, TimedAction};
-use quorate_view::manual::ManualView;
-use quorate_view::sequence::{Detail, sequence};
+use quorate_view::diagram::sequence::{Detail, sequence};
+use quorate_view::stage::manual::ManualView;
 
 use super::setup::{open_example, open_explore, schedule};
 use crate::flows::user::{Launch, TestUser};

@@ -12,7 +12,7 @@ use quorate_sim::delay::Delay;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_sim::scenario::{Scenario, permalink};
 use quorate_test_support::{millis, par_map};
-use quorate_view::protocol_choices::protocol_choices;
+use quorate_view::stage::protocol_choices::protocol_choices;
 use quorate_view::status::StatusKind;
 
 use super::comparison::{COMPARE, on};

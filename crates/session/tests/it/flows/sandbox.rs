@@ -12,7 +12,7 @@ use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::all_protocols;
-use quorate_view::ClusterView;
+use quorate_view::stage::ClusterView;
 use quorate_view::status::StatusKind;
 
 use super::user::{TestUser, open_with_query};

@@ -11,7 +11,7 @@ use quorate_session::{ActiveRun, BranchIntent, Intent, PendingTool, Selection, S
 use quorate_sim::action::Action;
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_test_support::{EXTRA_PROTOCOLS, all_protocols, par_map, tier};
-use quorate_view::flow::Chart;
+use quorate_view::stage::flow::Chart;
 use quorate_view::status::Advice;
 use quorate_view::wording::Tone;
 use serde_json::json;

@@ -12,7 +12,7 @@ use quorate_session_harness::bounds::{DrawingArea, texts};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::{millis, open_scenario, par_map, scenario_with};
-use quorate_view::cluster_view;
+use quorate_view::stage::cluster_view;
 
 use super::{LAPTOP, PHONE, PROJECTOR};
 

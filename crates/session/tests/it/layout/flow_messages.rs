@@ -8,7 +8,7 @@ use quorate_render::stage::{GroupKind, StageFrame};
 use quorate_session_harness::bounds::texts;
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::{cluster_view, in_flight_messages};
+use quorate_view::stage::{cluster_view, in_flight_messages};
 
 use super::WIDE;
 use super::states::Demo;

@@ -14,7 +14,7 @@ use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::{all_protocols, all_scenarios, par_map, tier};
-use quorate_view::{ClusterView, cluster_view};
+use quorate_view::stage::{ClusterView, cluster_view};
 
 use super::bounds::DrawingArea;
 use super::states::Demo;

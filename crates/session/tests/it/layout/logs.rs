@@ -12,8 +12,8 @@ use quorate_run::{Run, catalog};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::{millis, open_scenario, scenario_with};
-use quorate_view::logs::{EntryState, SlotState, transfer_in};
-use quorate_view::{Layer, Layers, cluster_view, in_flight_messages};
+use quorate_view::stage::logs::{EntryState, SlotState, transfer_in};
+use quorate_view::stage::{Layer, Layers, cluster_view, in_flight_messages};
 
 use super::bounds::{DrawingArea, texts};
 use super::problems::{LAPTOP, PHONE, Problems, area};
@@ -364,7 +364,7 @@ fn entry_beyond_the_end_of_a_log_stays_out_of_its_cells() {
     for _ in 0..200 {
         demo.wait(1);
         in_flight_messages(&demo.run, &mut messages);
-        let is_refused = |it: &&quorate_view::InFlightMessage| {
+        let is_refused = |it: &&quorate_view::stage::InFlightMessage| {
             it.to == follower.into() && it.progress > 0.94 && it.effect.is_none()
         };
         for message in messages.iter().filter(is_refused) {

@@ -7,7 +7,7 @@ use quorate_render::geometry::outline::Outline;
 use quorate_render::picture::{ColorToken, Shape};
 use quorate_render::stage::StageFrame;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::{cluster_view, in_flight_messages};
+use quorate_view::stage::{cluster_view, in_flight_messages};
 
 use super::bounds::DrawingArea;
 use super::states::Demo;

@@ -19,7 +19,7 @@ use quorate_session_harness::{bounds, problems};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::{all_protocols, load_test, millis, open_scenario, scenario_with, tier};
-use quorate_view::cluster_view;
+use quorate_view::stage::cluster_view;
 
 use bounds::{DrawingArea, RenderedStage, texts};
 use problems::{LAPTOP, PHONE, Problems, area};

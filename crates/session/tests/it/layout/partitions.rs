@@ -10,7 +10,7 @@ use quorate_render::stage::{Focus, GroupKind, StageFrame, draw_cluster};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_view::spotlight::UserChoice;
-use quorate_view::{cluster_view, cluster_view_showing};
+use quorate_view::stage::{cluster_view, cluster_view_showing};
 
 use super::bounds::{DrawingArea, RenderedStage, texts};
 use super::states::Demo;

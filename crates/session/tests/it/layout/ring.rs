@@ -11,7 +11,7 @@ use quorate_run::Run;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_sim::scenario::parse::scenario_file;
 use quorate_test_support::{millis, open_scenario};
-use quorate_view::{Layer, cluster_view};
+use quorate_view::stage::{Layer, cluster_view};
 use serde_json::{Value, json};
 
 use super::bounds::{DrawingArea, texts};

@@ -8,8 +8,8 @@ use quorate_session_harness::bounds::{RenderedStage, texts};
 use quorate_session_harness::problems::{LAPTOP, PHONE};
 use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::open_scenario;
-use quorate_view::count::Hue;
-use quorate_view::{ClusterView, NodeFill, cluster_view};
+use quorate_view::stage::count::Hue;
+use quorate_view::stage::{ClusterView, NodeFill, cluster_view};
 
 use super::states::Demo;
 

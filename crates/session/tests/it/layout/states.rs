@@ -7,7 +7,7 @@ use quorate_protocol_api::params::ParamValue;
 use quorate_run::{Run, catalog, registry};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
-use quorate_view::cluster_view;
+use quorate_view::stage::cluster_view;
 
 /// Long enough for an election and a write.
 const SETTLE_MS: u64 = 2_000;

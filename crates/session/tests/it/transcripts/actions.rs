@@ -11,7 +11,7 @@ use quorate_session_harness::user::{TestUser, open_with_query};
 use quorate_sim::action::Action;
 use quorate_sim::byzantine::default_twin_peers;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_view::protocol_choices::protocol_choices;
+use quorate_view::stage::protocol_choices::protocol_choices;
 
 const MAX_STEPS: usize = 500;
 

@@ -8,9 +8,9 @@ use quorate_session::files::FilesIntent;
 use quorate_session::{Intent, Session};
 use quorate_session_harness::user::TestUser;
 use quorate_test_support::{millis, repo_path};
-use quorate_view::details::node_state;
-use quorate_view::last_event;
-use quorate_view::sequence::{Detail, sequence};
+use quorate_view::diagram::last_event;
+use quorate_view::diagram::sequence::{Detail, sequence};
+use quorate_view::facts::details::node_state;
 
 const SCENARIO_FOLDERS: [&str; 3] = [
     "crates/session/tests/transcripts/files",

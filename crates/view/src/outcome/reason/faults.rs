@@ -11,8 +11,8 @@ use quorate_run::outlook::Obstacle;
 use quorate_run::{RequestState, Run};
 
 use super::Reason;
-use crate::DeliveryStatus;
-use crate::cluster::messages_since;
+use crate::facts::DeliveryStatus;
+use crate::facts::messages::messages_since;
 use crate::outcome::Absence;
 use crate::outcome::attempt_judge::has_collector_crashed;
 

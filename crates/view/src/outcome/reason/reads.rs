@@ -9,7 +9,7 @@ use quorate_run::tallies::Tallies;
 use quorate_run::{RequestState, Run, WriteFate};
 
 use super::Reason;
-use crate::cluster::{arrival_in, messages_since};
+use crate::facts::messages::{arrival_in, messages_since};
 use crate::outcome::ballot::MAX_RECORDS_SEARCHED;
 use crate::outcome::missed_command;
 use crate::outcome::order::response_step;

@@ -12,7 +12,7 @@ use quorate_run::{RequestState, Run, WriteFate};
 use quorate_sim::observer::SimEvent;
 
 use super::Reason;
-use crate::cluster::messages_since;
+use crate::facts::messages::messages_since;
 use crate::outcome::StaleLeader;
 use crate::outcome::order::effect_step;
 

@@ -10,9 +10,10 @@ use quorate_protocol_api::view_model::RoleKind;
 use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
 use quorate_protocol_api::{MessageBody, Protocol, SlotContent};
 use quorate_run::{ClientOp, PropertyState, Run, WriteFate};
+use quorate_view::diagram::retained_event;
 use quorate_view::outcome::{Activity, Commit, DiscardCause, RequestOutcome, RequestProgress};
+use quorate_view::stage::ClusterView;
 use quorate_view::status::StatusLine;
-use quorate_view::{ClusterView, retained_event};
 
 use super::disk_history::{DiskHistory, greatest_depth, has_value};
 use super::obstacles::check_obstacle;

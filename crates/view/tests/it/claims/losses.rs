@@ -13,8 +13,8 @@ use quorate_sim::byzantine::default_twin_peers;
 use quorate_sim::scenario::Scenario;
 use quorate_test_support::random_actions::repair_everything;
 use quorate_test_support::{all_scenarios, millis, open_scenario, tier};
-use quorate_view::cluster_view;
 use quorate_view::outcome::{RequestOutcome, RequestProgress};
+use quorate_view::stage::cluster_view;
 use quorate_view::status::{StatusKind, StatusLine, status};
 use serde_json::json;
 

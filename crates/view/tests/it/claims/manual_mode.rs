@@ -10,10 +10,11 @@ use quorate_run::{MessageId, Run};
 use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
 use quorate_test_support::{millis, tier};
-use quorate_view::manual::{paused_timers, waiting_broadcasts};
-use quorate_view::sequence::Detail;
+use quorate_view::diagram::message_detail;
+use quorate_view::diagram::sequence::Detail;
+use quorate_view::stage::manual::{paused_timers, waiting_broadcasts};
+use quorate_view::stage::{diagnosed_cluster_view, in_flight_messages};
 use quorate_view::status::{StatusKind, status};
-use quorate_view::{diagnosed_cluster_view, in_flight_messages, message_detail};
 
 use super::disk_history::DiskHistory;
 use super::lines::check_lines;

@@ -5,8 +5,9 @@ use quorate_core::op::{Command, Key};
 use quorate_protocol_api::tally::{Tally, TallyOutcome};
 use quorate_run::{Run, catalog};
 use quorate_test_support::{millis, open_scenario, tier};
+use quorate_view::diagram::arrows;
 use quorate_view::spotlight::{QuorumPair, Relation};
-use quorate_view::{arrows, cluster_view};
+use quorate_view::stage::cluster_view;
 use serde_json::json;
 
 use super::random_run::{RandomRun, check_all, settling_scenario, wait};

@@ -11,15 +11,14 @@ use quorate_protocols::primary_backup::PrimaryBackup;
 use quorate_run::Run;
 use quorate_sim::action::Action;
 use quorate_test_support::{millis, tier};
-use quorate_view::count::Hue;
-use quorate_view::count::Vote;
-use quorate_view::flow::{Chart, Voter};
 use quorate_view::outcome::{
     Commit, Condition, RequestOutcome, RequestProgress, Severity, SideAvailability,
 };
+use quorate_view::stage::count::{Hue, Vote};
+use quorate_view::stage::flow::{Chart, Voter};
+use quorate_view::stage::{ClusterView, NodeFill, cluster_view};
 use quorate_view::status::{Reader, Status, StatusKind, StatusLine, diagnosed_status, status};
 use quorate_view::wording::Tone;
-use quorate_view::{ClusterView, NodeFill, cluster_view};
 use serde_json::json;
 
 use super::random_run::{

@@ -7,8 +7,10 @@ use quorate_core::op::{Command, Key};
 use quorate_run::{MessageId, Run};
 use quorate_sim::observer::SimEvent;
 use quorate_test_support::tier;
-use quorate_view::sequence::{ArrowState, Detail, Fold, SequenceLog, ShownRow, arrow_state};
-use quorate_view::{Arrow, arrows, message_detail};
+use quorate_view::diagram::sequence::{
+    ArrowState, Detail, Fold, SequenceLog, ShownRow, arrow_state,
+};
+use quorate_view::diagram::{Arrow, arrows, message_detail};
 
 use super::random_run::{RandomRun, check_all, settling_scenario, wait};
 

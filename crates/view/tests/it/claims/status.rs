@@ -9,7 +9,7 @@ use quorate_run::Run;
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 use quorate_test_support::{all_scenarios, millis, open_scenario, scenario_with, tier};
-use quorate_view::cluster_view;
+use quorate_view::stage::cluster_view;
 use quorate_view::status::status;
 use serde_json::json;
 

@@ -16,13 +16,13 @@ use quorate_run::record::MarkerEvent;
 use quorate_sim::action::Action;
 use quorate_test_support::random_actions::repair_everything;
 use quorate_test_support::{millis, tier};
-use quorate_view::cluster_sizes::ClusterSizes;
 use quorate_view::outcome::{
     Activity, Attempt, AttemptOutcome, Commit, DiscardCause, RequestOutcome, RequestProgress,
 };
 use quorate_view::spotlight::QuorumSize;
+use quorate_view::stage::cluster_sizes::ClusterSizes;
+use quorate_view::stage::{ClusterView, cluster_view};
 use quorate_view::status::{Status, StatusLine, status};
-use quorate_view::{ClusterView, cluster_view};
 use serde_json::json;
 
 use super::random_run::{RandomRun, all_nodes, check_all, settling_scenario};

@@ -7,8 +7,8 @@ use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::tally::{Subject, Tally, VoteKind};
 use quorate_protocol_api::view_model::TallyView;
 use quorate_protocols::raft;
-use quorate_view::arrows;
-use quorate_view::sequence::{CountedVotes, Detail, RowContent, sequence};
+use quorate_view::diagram::arrows;
+use quorate_view::diagram::sequence::{CountedVotes, Detail, RowContent, sequence};
 
 use super::lines::Evidence;
 use super::random_run::nodes_with_status;

@@ -20,7 +20,7 @@ use quorate_sim::action::{Action, MessageKey};
 use quorate_sim::scenario::{Scenario, parse, permalink};
 use quorate_test_support::Undo as _;
 use quorate_test_support::{millis, open_link, open_scenario, scenario_with};
-use quorate_view::rules::{StepRules, latest_step_rules, message_rules, step_rules};
+use quorate_view::facts::rules::{StepRules, latest_step_rules, message_rules, step_rules};
 
 const VOTER: NodeId = NodeId(1);
 

@@ -11,8 +11,8 @@ use quorate_protocols::vote::rules as vote;
 use quorate_run::{build_protocol, registry};
 use quorate_sim::rng::KeyedRng;
 use quorate_test_support::{open_scenario, par_map, tier};
-use quorate_view::cluster_view;
-use quorate_view::details::node_state;
+use quorate_view::facts::details::node_state;
+use quorate_view::stage::cluster_view;
 
 use super::sequence::{Sequence, Variant};
 
