@@ -5,7 +5,6 @@ use quorate_core::ids::NodeId;
 use quorate_core::key;
 use quorate_protocol_api::tally::Requirement;
 use quorate_view::facts::TallyView;
-use quorate_view::outcome::VoterState;
 use quorate_view::stage::{ClusterView, NodeDetail};
 use yew::prelude::*;
 
@@ -13,7 +12,7 @@ use super::tone_class;
 
 pub(crate) fn vote_tally(view: &TallyView, cluster: &ClusterView, lang: Lang) -> Html {
     let cell = |node: NodeId| {
-        let (key, tone) = VoterState::new(cluster, view, node).label();
+        let (key, tone) = cluster.voter_state(view, node).label();
         let class = tone_class(tone);
         html! { <li key={node.0} {class}><b>{ node.display_number() }</b>{ t(lang, key) }
             if is_byzantine(cluster, node) {

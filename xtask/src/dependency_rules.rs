@@ -95,6 +95,60 @@ fn each_crate_has_protocols_when_tested_alone() {
     }
 }
 
+/// Returns the code of a file without its unit tests and its comments.
+fn product_code(source: &str) -> String {
+    // Product code can follow any other item that only tests use.
+    let product = source.split("#[cfg(test)]\nmod tests {").next().unwrap();
+    let lines = product
+        .lines()
+        .filter(|line| !line.trim_start().starts_with("//"));
+    lines.collect::<Vec<_>>().join("\n")
+}
+
+/// Returns the first segment of each path in `code` that starts at the crate's root. `depth` is the number of
+/// `super`s that lead there. A group such as `crate::{a, b}` gives an empty name.
+fn top_level_names(code: &str, depth: usize) -> Vec<String> {
+    let code = code.replace(&"super::".repeat(depth), "crate::");
+    let name = |path: &str| {
+        let characters = path.chars();
+        characters
+            .take_while(|it| it.is_alphanumeric() || *it == '_')
+            .collect()
+    };
+    code.split("crate::").skip(1).map(name).collect()
+}
+
+#[test]
+fn modules_of_view_import_only_earlier_ones() {
+    let sh = crate::shell().unwrap();
+    let root = sh.current_dir().join("crates/view/src");
+    let declarations = product_code(&sh.read_file(root.join("lib.rs")).unwrap());
+    let order: Vec<&str> = declarations
+        .lines()
+        .filter(|line| !line.is_empty())
+        .map(|line| line.strip_circumfix("pub mod ", ";"))
+        .collect::<Option<_>>()
+        .expect("lib.rs only declares modules");
+
+    let mut imports = Vec::new();
+    for path in files_below(&root, &[]).unwrap() {
+        let module = path.strip_prefix(&root).unwrap().with_extension("");
+        let segments: Vec<_> = module.iter().filter(|segment| *segment != "mod").collect();
+        let Some(own) = order.iter().position(|name| segments[0] == *name) else {
+            continue;
+        };
+        let code = product_code(&sh.read_file(&path).unwrap());
+        let names = top_level_names(&code, segments.len()).into_iter();
+        let later = names.filter(|name| !order[..=own].contains(&name.as_str()));
+        imports.extend(later.map(|name| format!("{} uses `crate::{name}`", path.display())));
+    }
+    assert!(
+        imports.is_empty(),
+        "a module may only import those before it in lib.rs:\n{}",
+        imports.join("\n")
+    );
+}
+
 /// The code that presents outcomes.
 const PRESENTERS: &[&str] = &[
     "crates/render/src",
@@ -150,10 +204,8 @@ fn presenters_do_not_judge_outcomes() {
             continue;
         }
         let source = sh.read_file(&path).unwrap();
-        // Product code can follow any other item that only tests use.
-        let product = source.split("#[cfg(test)]\nmod tests {").next().unwrap();
         // rustfmt may break a chain of fields across lines.
-        let code: String = product.split_whitespace().collect();
+        let code: String = product_code(&source).split_whitespace().collect();
         let found = RAW_FACTS.iter().filter(|fact| code.contains(*fact));
         uses.extend(found.map(|fact| format!("{} has `{fact}`", path.display())));
     }

@@ -10,7 +10,6 @@ use quorate_run::Run;
 use quorate_sim::fault_state::FaultState;
 
 use crate::facts::Standing;
-use crate::stage::ClusterView;
 
 /// The fault that keeps a voter from answering a collector.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -26,7 +25,7 @@ pub enum Absence {
 impl Absence {
     /// Returns what keeps `voter` from answering `collector`, if anything does. `is_cut` says whether messages
     /// from one node to another are dropped.
-    fn new(
+    pub(crate) fn new(
         voter: NodeId,
         status: NodeStatus,
         collector: NodeId,
@@ -109,13 +108,9 @@ pub enum VoterState {
 }
 
 impl VoterState {
-    pub fn new(cluster: &ClusterView, attempt: &TallyView, voter: NodeId) -> VoterState {
+    /// `absence` is what keeps `voter` from the collector at present.
+    pub(crate) fn new(attempt: &TallyView, voter: NodeId, absence: Option<Absence>) -> VoterState {
         let tally = &attempt.tally;
-        let absence = || {
-            let status = cluster.nodes.get(voter.index())?.status;
-            let is_cut = |from: NodeId, to: NodeId| cluster.is_cut(from.into(), to.into());
-            Absence::new(voter, status, tally.collector, is_cut)
-        };
         if tally.yes.contains(voter) && tally.requirement == Requirement::Unknown {
             VoterState::Replied
         } else if tally.yes.contains(voter) {
@@ -125,7 +120,7 @@ impl VoterState {
         } else if attempt.possible.contains(voter) {
             VoterState::Asked
         } else {
-            absence().map_or(VoterState::Silent, VoterState::Absent)
+            absence.map_or(VoterState::Silent, VoterState::Absent)
         }
     }
 }

@@ -7,7 +7,7 @@ use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::replica_choice::replica_choice;
-use quorate_protocol_api::view_model::{Counting, ProtocolInfo};
+use quorate_protocol_api::view_model::{Counting, ProtocolInfo, TallyView};
 use quorate_run::Run;
 use quorate_run::countdowns::LeaseCountdown;
 use quorate_run::probe::{Diagnosis, diagnose};
@@ -19,7 +19,7 @@ use super::node::{NodeDetail, node_detail};
 use crate::facts::sides::sides;
 use crate::facts::snapshot::cluster_snapshot;
 use crate::facts::{LinkFault, Side};
-use crate::outcome::Assessor;
+use crate::outcome::{Absence, Assessor, VoterState};
 use crate::spotlight::{Spotlight, UserChoice};
 use crate::stage::blocktree::{Blocktree, blocktree};
 use crate::stage::count::{Count, counts};
@@ -270,6 +270,15 @@ impl ClusterView {
             .iter()
             .map(|client| client.position.unwrap_or(client.default_node))
             .collect()
+    }
+
+    /// Returns what has become of a node's vote in an attempt.
+    pub fn voter_state(&self, attempt: &TallyView, voter: NodeId) -> VoterState {
+        let is_cut = |from: NodeId, to: NodeId| self.is_cut(from.into(), to.into());
+        let node = self.nodes.get(voter.index());
+        let absence =
+            node.and_then(|node| Absence::new(voter, node.status, attempt.tally.collector, is_cut));
+        VoterState::new(attempt, voter, absence)
     }
 
     pub fn is_partitioned(&self) -> bool {

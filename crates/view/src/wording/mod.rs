@@ -9,6 +9,7 @@ pub(crate) mod attempt;
 mod client;
 pub(crate) mod milestone;
 pub(crate) mod obstacle;
+mod pair;
 mod reason;
 pub(crate) mod request;
 pub(crate) mod side;

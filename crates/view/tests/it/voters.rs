@@ -34,7 +34,7 @@ fn voter_is_cut_off_exactly_if_its_link_to_the_collector_is() {
         let cluster = cluster_view(&run);
         let tally = cluster.nodes[0].tally.as_ref().expect("node 1 counts");
         assert_eq!(
-            [collector, down, far].map(|node| VoterState::new(&cluster, tally, node)),
+            [collector, down, far].map(|node| cluster.voter_state(tally, node)),
             [
                 VoterState::Yes,
                 VoterState::Absent(Absence::Down),
