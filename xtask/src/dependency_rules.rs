@@ -164,11 +164,16 @@ const JUDGES: &[&str] = &[
     "crates/view/src/status/advice/mod.rs",
     "crates/view/src/outcome",
     "crates/view/src/playback/pace/decision.rs",
-    "crates/view/src/spotlight",
+    "crates/view/src/spotlight/choice.rs",
+    "crates/view/src/spotlight/mod.rs",
+    "crates/view/src/spotlight/pair.rs",
+    "crates/view/src/spotlight/pairing.rs",
+    "crates/view/src/spotlight/quorum.rs",
+    "crates/view/src/spotlight/scene.rs",
 ];
 
-/// What reads the fate of a write, the outcome that a collector has reported, or the probe's result.
-/// Handing a `Diagnosis` on is allowed.
+/// What reads the fate of a write, the outcome that a collector has reported, the reason why a request has
+/// ended, or the probe's result. Handing a `Diagnosis` on is allowed.
 const RAW_FACTS: &[&str] = &[
     "WriteFate",
     ".fate",
@@ -186,6 +191,12 @@ const RAW_FACTS: &[&str] = &[
     "probed_request(",
     ".remedy()",
     "spotlight.diagnosis",
+    "newly_lost_write(",
+    "write_in_doubt(",
+    "doubt_about(",
+    ".shortage",
+    "is_outvoted(",
+    "timed_out_write",
 ];
 
 #[test]

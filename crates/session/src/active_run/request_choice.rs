@@ -9,7 +9,8 @@ use quorate_core::msg;
 use quorate_core::op::RequestId;
 use quorate_run::RunPosition;
 
-use quorate_view::spotlight::request_row::{is_settled, rewind_to_outcome};
+use quorate_view::outcome::is_settled;
+use quorate_view::spotlight::request_row::rewind_to_outcome;
 
 use super::ActiveRun;
 use super::play_state::SuspendedPlayback;

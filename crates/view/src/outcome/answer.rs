@@ -1,7 +1,8 @@
 //! What a response tells its client. No other code classifies a response for the screen.
 
 use quorate_core::op::{Command, Key, Response};
-use quorate_run::{ClientOp, RequestState};
+use quorate_protocol_api::Protocol as _;
+use quorate_run::{ClientOp, RequestState, Run};
 
 /// The conclusion with which a client stops waiting, whether a node has sent it or the client has timed out.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -46,5 +47,37 @@ impl Answer {
     /// Returns whether the client knows that its request was carried out.
     pub(crate) fn is_served(self) -> bool {
         !matches!(self, Answer::Failed | Answer::Unknown)
+    }
+}
+
+/// What a client that has stopped waiting has made of the cluster's reply.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Reception {
+    /// The client has timed out, and ignores any reply.
+    Ignored,
+    /// The client believes this response, even if it was forged.
+    Believed(Response),
+}
+
+impl Reception {
+    /// Returns `None` while the client is waiting, or if the reply only says that the outcome is unknown. `reply`
+    /// is the last response that an honest node has sent.
+    pub(crate) fn of(
+        run: &Run,
+        request: &RequestState,
+        reply: Option<Response>,
+    ) -> Option<Reception> {
+        let (_, response) = request.answered?;
+        let timeouts = [
+            Response::Indeterminate,
+            run.protocol().capabilities().timed_out_write,
+        ];
+        match response {
+            _ if timeouts.contains(&response) && reply != Some(response) => {
+                Some(Reception::Ignored)
+            }
+            Response::Indeterminate => None,
+            _ => Some(Reception::Believed(response)),
+        }
     }
 }

@@ -35,6 +35,7 @@ mod progress;
 mod reason;
 mod remark;
 mod request;
+mod shortfall;
 mod side;
 mod stale_read;
 mod summary;
@@ -45,17 +46,20 @@ use quorate_run::tallies::Tallies;
 use quorate_run::{RequestState, Run};
 
 pub use answer::Answer;
+pub(crate) use answer::Reception;
 pub(crate) use attempt::AttemptState;
 pub use attempt::{Attempt, AttemptOutcome, Decider, Discard};
 pub use ballot::{NoVote, NoVoteCause};
 pub use client::ClientOutcome;
 pub(crate) use contrast::{Contrast, MinorityEnding};
 pub(crate) use discarded_copy::is_discarded_copy;
+pub use doubt::is_settled;
 pub(crate) use milestone::Milestone;
 pub use progress::{Activity, Commit, DiscardCause, RequestProgress, Severity};
 pub use reason::{Evidence, Reason};
 pub use remark::WriteRemark;
 pub use request::RequestOutcome;
+pub(crate) use shortfall::{Shortfall, uncounted_shortage};
 pub(crate) use side::Assessor;
 pub use side::{Condition, SideAvailability, Spread, StaleLeader};
 pub(crate) use stale_read::missed_command;
@@ -79,6 +83,11 @@ impl<'a> Judge<'a> {
             diagnosis,
         }
     }
+}
+
+/// Returns the acknowledged write that has just been lost. The screen reports it before anything else.
+pub(crate) fn loss_to_report(run: &Run) -> Option<RequestState> {
+    run.newly_lost_write()
 }
 
 /// Returns the requests that the screen would call blocked. If a client is waiting, this runs the probe.

@@ -26,7 +26,9 @@ use quorate_run::{RequestState, Run, WriteFate};
 
 use crate::facts::Side;
 use crate::facts::sides::sides;
-use crate::outcome::{Assessor, Attempt, DiscardCause, Judge, RequestOutcome, RequestProgress};
+use crate::outcome::{
+    Assessor, Attempt, DiscardCause, Judge, RequestOutcome, RequestProgress, loss_to_report,
+};
 use choice::SideAttempts;
 pub use pair::{QuorumPair, Relation};
 use pairing::PairFinder;
@@ -222,7 +224,7 @@ fn choose_scenes<'a>(
     let run = tallies.run;
     let sides = assessor.sides;
     let chosen = choice.request.and_then(|id| run.request(id));
-    let lost = run.newly_lost_write();
+    let lost = loss_to_report(run);
     let recent: Vec<RequestState> = lost.iter().chain(assessor.recent).copied().collect();
     let attempts = choice::attempts_for(tallies, recent.iter().chain(&chosen));
     let is_count_shared = assessor.info.counting == Some(Counting::EveryNode);

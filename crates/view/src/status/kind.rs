@@ -9,11 +9,11 @@ use quorate_run::Run;
 
 use super::lines::{lost_keys, obstacle};
 use super::{StatusKind, StatusLine};
-use crate::outcome::{Activity, Commit, RequestProgress};
+use crate::outcome::{Activity, Commit, RequestProgress, loss_to_report};
 use crate::stage::ClusterView;
 
 pub(super) fn derive(run: &Run, cluster: &ClusterView, is_violated: bool) -> StatusKind {
-    if run.newly_lost_write().is_some() {
+    if loss_to_report(run).is_some() {
         return StatusKind::Lost;
     }
     if is_violated {

@@ -7,6 +7,7 @@ use quorate_run::{PropertyState, Run};
 use super::{Dissent, StatusLine};
 use crate::outcome::{
     Activity, Attempt, AttemptOutcome, RequestOutcome, RequestProgress, Severity, SideAvailability,
+    loss_to_report,
 };
 use crate::spotlight::{Scene, Topic};
 use crate::stage::ClusterView;
@@ -32,9 +33,7 @@ pub(super) fn lines(
         .map(|state| violation_line(run, state))
         .or(under_load)
     {
-        let loss = run
-            .newly_lost_write()
-            .and_then(|lost| cluster.spotlight.request(lost.id));
+        let loss = loss_to_report(run).and_then(|lost| cluster.spotlight.request(lost.id));
         return loss.map(request_line).into_iter().chain([line]).collect();
     }
     let mut lines = scene_lines(cluster, obstacle.as_ref());

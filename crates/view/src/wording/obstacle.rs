@@ -6,7 +6,7 @@ use quorate_run::outlook::{Doubt, Electorate, Obstacle, QuorumShortage};
 
 use super::votes::{counted_part, describe_votes, shortfall_reason};
 use super::{Statement, Vocabulary, request_name};
-use crate::outcome::DiscardCause;
+use crate::outcome::{DiscardCause, Shortfall};
 
 /// The tense in which an obstacle is described: present while the request waits, and past once it has ended.
 #[derive(Clone, Copy)]
@@ -55,8 +55,9 @@ pub(super) fn describe_obstacle(
 ) -> LocalizedMsg {
     match obstacle {
         // The count stops at the deciding no, so it may lack yes votes that arrive later.
-        Obstacle::TooFewVotes(attempt) if attempt.tally.is_outvoted() => {
-            let nodes = attempt.tally.refusers();
+        Obstacle::TooFewVotes(attempt)
+            if let Shortfall::Outvoted(nodes) = Shortfall::of(&attempt.tally) =>
+        {
             msg!("status.outvoted", request = request, nodes = nodes)
         }
         Obstacle::TooFewVotes(attempt) => msg!(

@@ -6,7 +6,7 @@ use quorate_core::{key, msg};
 use quorate_protocol_api::tally::{Count, JointKind, Requirement, Subject, Tally};
 
 use super::Tone;
-use crate::outcome::{Absence, VoterState};
+use crate::outcome::{Absence, Shortfall, VoterState};
 
 impl VoterState {
     /// Returns the word for a node's vote, or for the reason that none is expected, and its color.
@@ -73,24 +73,17 @@ pub(super) fn is_weighted(tally: &Tally) -> bool {
 
 /// Says why a tally has too few votes, such as "no majority".
 pub(crate) fn shortfall_reason(tally: &Tally) -> LocalizedMsg {
-    let count = tally.count();
-    let refusers = tally.refusers();
-    // No votes are the reason only if they rule out a quorum, or would have completed one.
-    let are_refusals_decisive =
-        tally.is_outvoted() || !refusers.is_empty() && tally.is_quorum(tally.yes.union(refusers));
-    match count.required {
-        _ if are_refusals_decisive => msg!("status.reason.refused", count = refusers.len()),
-        _ if joint_kind(tally) == Some(JointKind::Datacenters) => {
-            msg!("status.reason.each_datacenter")
+    match Shortfall::of(tally) {
+        Shortfall::Outvoted(nodes) | Shortfall::Refused(nodes) => {
+            msg!("status.reason.refused", count = nodes.len())
         }
-        _ if tally.has_too_few_asked() => msg!("stage.verdict.too_few_chosen"),
-        _ if let Some(quorum) = tally.quorum_name() => {
-            msg!("status.reason.not_a_set", quorum = quorum)
-        }
-        _ if tally.needs_majority() => msg!("status.reason.no_majority"),
-        Some(required) if required == count.total => msg!("status.reason.all_needed"),
-        Some(required) => msg!("status.reason.needed", count = required),
-        None => msg!("status.reason.no_quorum"),
+        Shortfall::Datacenters => msg!("status.reason.each_datacenter"),
+        Shortfall::TooFewAsked => msg!("stage.verdict.too_few_chosen"),
+        Shortfall::NotASet(quorum) => msg!("status.reason.not_a_set", quorum = quorum),
+        Shortfall::NoMajority => msg!("status.reason.no_majority"),
+        Shortfall::NotUnanimous => msg!("status.reason.all_needed"),
+        Shortfall::Below(required) => msg!("status.reason.needed", count = required),
+        Shortfall::NoQuorum => msg!("status.reason.no_quorum"),
     }
 }
 

@@ -19,7 +19,7 @@ use super::event::EventContext;
 use super::story::StoryTopic;
 use super::{Detail, Note, NoteKind};
 use crate::facts::messages::recorded_message_view;
-use crate::outcome::{AttemptOutcome, AttemptState, ClientOutcome, Milestone};
+use crate::outcome::{AttemptOutcome, AttemptState, ClientOutcome, Milestone, uncounted_shortage};
 use crate::wording::attempt::describe_failure;
 use crate::wording::milestone::describe_leader;
 
@@ -328,29 +328,9 @@ impl StoryBuilder {
 
     /// Reports that a request could reach too few nodes, unless its votes already explain the failure.
     fn report_shortage(&mut self, context: EventContext<'_>, operation: &Operation) {
-        let info = context.run.protocol().info();
-        // Where there is a leader, a read may need no quorum at all.
-        if !operation.command.is_write() && info.has_leader {
-            return;
-        }
-        // A node that knows the only value of a key refuses a write without asking anyone.
-        if info.has_write_once_keys
-            && ClientOutcome::of_answer(context.run, operation) == ClientOutcome::Failed
-        {
-            return;
-        }
         let has_verdict = self.any_story_of(operation.id, |story| story.verdict.is_some());
-        let was_counted = || {
-            let mut attempts = context
-                .trace()
-                .tallies
-                .attempts_since(operation.invoke_step, context.step);
-            attempts.any(|record| record.tally.request == Some(operation.id))
-        };
-        let Some(shortage) = operation
-            .shortage
-            .filter(|_| !has_verdict && !was_counted())
-        else {
+        let shortage = uncounted_shortage(context.run, operation, context.step);
+        let Some(shortage) = shortage.filter(|_| !has_verdict) else {
             return;
         };
         let count = shortage.reachable.len();

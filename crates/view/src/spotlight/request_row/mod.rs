@@ -4,8 +4,6 @@
 
 mod rewind;
 
-use std::collections::BTreeSet;
-
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::NodeSet;
 use quorate_core::op::{Command, RequestId};
@@ -13,12 +11,13 @@ use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_run::{RequestState, Run};
 
+use crate::outcome::doubt::recent_doubts;
 use crate::outcome::order::{
     committed_position, effect_step, has_single_order, holders, successors,
 };
 use crate::outcome::{Answer, RequestSummary};
 use crate::spotlight::Spotlight;
-pub use rewind::{is_settled, rewind_to_outcome};
+pub use rewind::rewind_to_outcome;
 
 /// The requests up to the cursor. It is empty under generated load.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -85,14 +84,7 @@ impl RequestRow {
                 request.invoke_step,
             )
         });
-        let keys: BTreeSet<_> = recent
-            .iter()
-            .filter_map(|request| request.command.key())
-            .collect();
-        let doubts: Vec<_> = keys
-            .into_iter()
-            .filter_map(|key| run.write_in_doubt(key))
-            .collect();
+        let doubts = recent_doubts(run, &recent);
         let crashed = run.cursor().world.fault_state().crashed;
         let entries = listed.into_iter().map(|request| {
             let doubt = doubts

@@ -10,11 +10,6 @@ use quorate_sim::observer::SimEvent;
 use crate::facts::messages::message_kind;
 use crate::outcome::order::{later_fate_step, response_step, settling_step};
 
-/// Returns whether a request has taken effect or ended, and is not in doubt.
-pub fn is_settled(run: &Run, request: &RequestState) -> bool {
-    settling_step(run, request).is_some() && run.doubt_about(request).is_none()
-}
-
 /// Rewinds to the moment at which the outcome of a request had reached its client and the reachable nodes,
 /// but not past the next action. Does nothing if the request is pending.
 ///

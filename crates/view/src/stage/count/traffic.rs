@@ -20,7 +20,7 @@ use crate::facts::messages::{
     recorded_message_view,
 };
 use crate::facts::{DeliveryStatus, LossReason};
-use crate::outcome::{Attempt, AttemptOutcome, AttemptState};
+use crate::outcome::{Attempt, AttemptOutcome, AttemptState, Reception};
 
 /// Limits on the messages and tally records that are searched, so that the cost of a chart does not
 /// grow with its age.
@@ -333,15 +333,12 @@ impl ClientTraffic {
                 traffic.deferral = message.key.from.node().map(|node| (node, response));
             }
         }
-        let timed_out_write = run.protocol().capabilities().timed_out_write;
-        let timeouts = [Response::Indeterminate, timed_out_write];
-        match request.answered.map(|(_, response)| response) {
-            // A client that has timed out ignores the reply.
-            Some(answer) if timeouts.contains(&answer) && traffic.response != Some(answer) => {
-                traffic.reply = Transit::Unused;
+        match Reception::of(run, request, traffic.response) {
+            Some(Reception::Ignored) => traffic.reply = Transit::Unused,
+            Some(Reception::Believed(response)) => {
+                (traffic.reply, traffic.response) = (Transit::Delivered, Some(response));
             }
-            None | Some(Response::Indeterminate) => {}
-            response => (traffic.reply, traffic.response) = (Transit::Delivered, response),
+            None => {}
         }
         traffic
     }
