@@ -43,7 +43,7 @@ pub enum Exemption {
     RandomLoss,
     /// The user decides when messages arrive.
     ManualMode,
-    /// The round trips of an [attempt](quorate_protocol_api::Attempt) can outlast the timeout that
+    /// The round trips of an [attempt](quorate_protocol_api::AttemptTiming) can outlast the timeout that
     /// restarts it.
     SlowNetwork { duration: Micros, timeout: Micros },
 }

@@ -36,22 +36,23 @@ pub struct Capabilities {
     pub max_response_time: Micros,
     /// The attempt that a timeout can restart before its messages arrive, if there is one. Without it,
     /// the protocol owes progress however slow the network is.
-    pub attempt: Option<Attempt>,
+    pub attempt: Option<AttemptTiming>,
     /// Whether some messages have a [service time](crate::extensions::Timing::service_time).
     pub has_service_times: bool,
     /// Whether the keys are spread over the cluster, so that each has a quorum of its own.
     pub is_sharded: bool,
 }
 
-/// An exchange of messages, such as an election, that must end before a timeout starts it again.
+/// The timing of an *attempt*: an exchange of messages, such as an election, that must end before a timeout starts
+/// it again.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Attempt {
+pub struct AttemptTiming {
     /// The number of consecutive round trips.
     pub round_trips: u8,
     pub timeout: AttemptTimeout,
 }
 
-/// The timeout that restarts an [`Attempt`].
+/// The timeout that restarts an [attempt](AttemptTiming).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum AttemptTimeout {
     /// A node's timer, with its shortest duration once it has stopped backing off.
@@ -60,10 +61,10 @@ pub enum AttemptTimeout {
     Client,
 }
 
-impl Attempt {
+impl AttemptTiming {
     /// Returns an attempt in which a node asks the others, and must have their replies within `timeout`.
-    pub const fn one_round_trip(timeout: Micros) -> Attempt {
-        Attempt {
+    pub const fn one_round_trip(timeout: Micros) -> AttemptTiming {
+        AttemptTiming {
             round_trips: 1,
             timeout: AttemptTimeout::Node(timeout),
         }

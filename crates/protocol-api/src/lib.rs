@@ -165,7 +165,7 @@ pub mod tally;
 pub mod view_model;
 pub mod writes;
 
-pub use capabilities::{Attempt, AttemptTimeout, Capabilities};
+pub use capabilities::{AttemptTimeout, AttemptTiming, Capabilities};
 pub use invariant::{Invariant, NodeState, all_properties};
 pub use property::{InvariantViolation, Property, PropertyId, PropertyKind, UnknownPropertyError};
 pub use protocol::{Protocol, Slot, SlotContent};

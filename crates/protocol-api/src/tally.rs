@@ -177,7 +177,7 @@ pub enum TallyOutcome {
 
 /// The progress toward one threshold, in votes. A weighted node has several.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Count {
+pub struct VoteTotals {
     pub voters: NodeSet,
     pub votes: u8,
     pub required: Option<u8>,
@@ -412,8 +412,8 @@ impl Tally {
 
     /// Returns one count per threshold: one for each group of a joint requirement, and
     /// otherwise one. If the quorums are explicit sets, no number of votes is the required one.
-    pub fn counts(&self) -> Vec<Count> {
-        let count = |voters: NodeSet, required| Count {
+    pub fn counts(&self) -> Vec<VoteTotals> {
+        let count = |voters: NodeSet, required| VoteTotals {
             voters,
             votes: self.weight_of(self.yes.intersection(voters)),
             required,
@@ -433,8 +433,8 @@ impl Tally {
     }
 
     /// Returns the count that lacks the most votes.
-    pub fn count(&self) -> Count {
-        let furthest = self.counts().into_iter().max_by_key(Count::missing);
+    pub fn count(&self) -> VoteTotals {
+        let furthest = self.counts().into_iter().max_by_key(VoteTotals::missing);
         furthest.expect("a tally has at least one count")
     }
 
@@ -451,8 +451,10 @@ impl Tally {
 
     /// Formats each of the counts, such as "3 of 5".
     pub fn count_labels(&self) -> Vec<LocalizedMsg> {
-        let label = |count: &Count| msg!("area.count", count = count.votes, total = count.total);
-        let share = |count: &Count| msg!("tally.share", count = count.votes, total = count.total);
+        let label =
+            |count: &VoteTotals| msg!("area.count", count = count.votes, total = count.total);
+        let share =
+            |count: &VoteTotals| msg!("tally.share", count = count.votes, total = count.total);
         match (&self.requirement, &self.counts()[..]) {
             (Requirement::Joint { kind, .. }, [first, second]) => {
                 kind.label([first, second].map(share)).to_vec()
@@ -646,7 +648,7 @@ impl TallyOutcome {
     }
 }
 
-impl Count {
+impl VoteTotals {
     /// Returns the number of further votes required, or 0 if that is unknown.
     pub fn missing(&self) -> u8 {
         self.required

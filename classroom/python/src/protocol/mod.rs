@@ -21,8 +21,8 @@ use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 use quorate_protocol_api::extensions::{Extensions, Timing};
 use quorate_protocol_api::quorum::majority;
 use quorate_protocol_api::{
-    Attempt, AttemptTimeout, Capabilities, Input, InvariantViolation, Outbox, Property, PropertyId,
-    Protocol, ProtocolEvent, Slot, SlotContent, State, TimerDuration,
+    AttemptTimeout, AttemptTiming, Capabilities, Input, InvariantViolation, Outbox, Property,
+    PropertyId, Protocol, ProtocolEvent, Slot, SlotContent, State, TimerDuration,
 };
 
 use crate::ast::{SourceOffset, Symbol};
@@ -165,7 +165,7 @@ impl Protocol for ScriptedProtocol {
         Capabilities {
             accepts_writes: self.program.method_named("write").is_some(),
             // A program's own timeouts are unknown. It gets the client's round trip, and one to other nodes.
-            attempt: Some(Attempt {
+            attempt: Some(AttemptTiming {
                 round_trips: 2,
                 timeout: AttemptTimeout::Client,
             }),

@@ -10,7 +10,7 @@ use quorate_render::geometry::{Rect, point};
 use quorate_render::layout::Disc;
 use quorate_render::layout::count::CountAreas;
 use quorate_render::picture::{ColorToken, Paint, Shape};
-use quorate_render::stage::marks::{CountMark, Fill, NodeMark, Seat, SeatRow, SeatSign};
+use quorate_render::stage::marks::{CountMark, Fill, NodeMark, SeatMark, SeatRowMark, SeatSign};
 use quorate_render::stage::partitions::crack;
 
 use super::{Group, IntersectionAnimation, PARTITION_START_MS, TALLY_MARGIN};
@@ -147,7 +147,7 @@ impl IntersectionAnimation {
     }
 
     /// Votes fill the seats from the left. In a grid, each node has a fixed seat instead.
-    fn seats(&self, group: &Group, lang: Lang) -> SeatRow {
+    fn seats(&self, group: &Group, lang: Lang) -> SeatRowMark {
         let mut nodes: Vec<NodeId> = NodeSet::all(self.pair.node_count()).iter().collect();
         let threshold = match group.quorum {
             Quorum::Votes { required, .. } => Some(required),
@@ -163,7 +163,7 @@ impl IntersectionAnimation {
                 _ => Fill::Empty,
             };
             let name = (fill != Fill::Empty).then(|| node.display_number().to_string());
-            Seat {
+            SeatMark {
                 name: name.unwrap_or_default(),
                 weight: group.quorum.weight_of(NodeSet::EMPTY.with(node)),
                 fill,
@@ -171,10 +171,10 @@ impl IntersectionAnimation {
             }
         };
         let label = |count| (count, render(&msg!("stage.needs", count = count), lang));
-        SeatRow {
+        SeatRowMark {
             seats: nodes.into_iter().map(seat).collect(),
             threshold: threshold.map(label),
-            ..SeatRow::default()
+            ..SeatRowMark::default()
         }
     }
 }

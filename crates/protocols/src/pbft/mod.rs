@@ -35,7 +35,7 @@ use quorate_core::op::{Command, Key, LogCommand, RequestId};
 use quorate_protocol_api::extensions::{Extensions, Leadership};
 use quorate_protocol_api::rules::DecisionPoint;
 use quorate_protocol_api::{
-    Attempt, AttemptTimeout, Capabilities, Input, Outbox, Property, PropertyId, Protocol,
+    AttemptTimeout, AttemptTiming, Capabilities, Input, Outbox, Property, PropertyId, Protocol,
     ProtocolEvent, Slot, SlotContent, State, TimerDuration,
 };
 
@@ -272,7 +272,7 @@ impl Protocol for Pbft {
             max_response_time: self.slow_recovery_time(),
             tolerates_partial_partitions: true,
             // View-change, new-view, prepare and commit are four message delays.
-            attempt: Some(Attempt {
+            attempt: Some(AttemptTiming {
                 round_trips: 2,
                 timeout: AttemptTimeout::Node(view_change::MAX_VIEW_CHANGE_TIMEOUT),
             }),

@@ -33,8 +33,8 @@ use quorate_core::op::Key;
 use quorate_protocol_api::extensions::{Extensions, Leadership};
 use quorate_protocol_api::quorum::majority;
 use quorate_protocol_api::{
-    Attempt, Capabilities, Input, Outbox, Property, PropertyId, Protocol, Slot, SlotContent, State,
-    TimerDuration,
+    AttemptTiming, Capabilities, Input, Outbox, Property, PropertyId, Protocol, Slot, SlotContent,
+    State, TimerDuration,
 };
 
 use crate::common::state_machine::KvStateMachine;
@@ -306,7 +306,7 @@ impl Protocol for PrimaryBackup {
             rejection_is_final: false,
             // A write may wait for the acknowledgments of one primary, and then of its successor.
             max_response_time: Micros(2 * self.ack_timeout.unwrap_or_default().0),
-            attempt: Some(Attempt::one_round_trip(ELECTION_TIMEOUT.0)),
+            attempt: Some(AttemptTiming::one_round_trip(ELECTION_TIMEOUT.0)),
             ..Capabilities::default()
         }
     }

@@ -61,8 +61,8 @@ use quorate_core::op::{AdminCommand, Command, Key, LogCommand, RequestId};
 use quorate_protocol_api::extensions::{Extensions, Leadership};
 use quorate_protocol_api::rules::DecisionPoint;
 use quorate_protocol_api::{
-    Attempt, Capabilities, Input, Outbox, Property, PropertyId, Protocol, ProtocolEvent, Slot,
-    SlotContent, State,
+    AttemptTiming, Capabilities, Input, Outbox, Property, PropertyId, Protocol, ProtocolEvent,
+    Slot, SlotContent, State,
 };
 
 pub use config::{Config, DEFINITION, Defects, ElectionTimers, ReadMode, ReconfigMode};
@@ -215,7 +215,7 @@ impl Protocol for Raft {
             time_unit: (self.settings.read_mode == ReadMode::Lease)
                 .then(|| self.settings.lease_unit()),
             tolerates_partial_partitions: self.settings.pre_vote && self.settings.check_quorum,
-            attempt: Some(Attempt::one_round_trip(
+            attempt: Some(AttemptTiming::one_round_trip(
                 self.settings.min_election_timeout(),
             )),
             ..Capabilities::default()

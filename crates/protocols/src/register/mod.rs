@@ -55,7 +55,8 @@ use quorate_core::op::{Command, Key, RequestId, Response};
 use quorate_protocol_api::extensions::{Extensions, ReplicaSets, Timing};
 use quorate_protocol_api::rules::DecisionPoint;
 use quorate_protocol_api::{
-    Attempt, Capabilities, Input, Outbox, Property, PropertyId, Protocol, Slot, SlotContent, State,
+    AttemptTiming, Capabilities, Input, Outbox, Property, PropertyId, Protocol, Slot, SlotContent,
+    State,
 };
 
 pub use config::{DEFINITION, Defects, Register, ReplicaSelection, Versioning};
@@ -198,7 +199,7 @@ impl Protocol for Register {
         Capabilities {
             max_response_time: Micros(attempts * (self.timeout.0 + queueing)),
             // A coordinator gives up on a read after its last timeout, and the client starts again.
-            attempt: Some(Attempt::one_round_trip(Micros(
+            attempt: Some(AttemptTiming::one_round_trip(Micros(
                 u64::from(self.max_attempts()) * self.timeout.0,
             ))),
             // The client may time out before the coordinator. With W = 1, no write is partial.

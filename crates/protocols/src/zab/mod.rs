@@ -35,8 +35,8 @@ use quorate_core::op::{Command, Key, RequestId, Response};
 use quorate_protocol_api::extensions::{Extensions, Leadership};
 use quorate_protocol_api::quorum::majority;
 use quorate_protocol_api::{
-    Attempt, Capabilities, Input, Outbox, Property, PropertyId, Protocol, Slot, SlotContent, State,
-    TimerDuration,
+    AttemptTiming, Capabilities, Input, Outbox, Property, PropertyId, Protocol, Slot, SlotContent,
+    State, TimerDuration,
 };
 
 use crate::common::state_machine::KvStateMachine;
@@ -231,7 +231,7 @@ impl Protocol for Zab {
 
     fn capabilities(&self) -> Capabilities {
         Capabilities {
-            attempt: Some(Attempt::one_round_trip(LIVENESS_TIMEOUT)),
+            attempt: Some(AttemptTiming::one_round_trip(LIVENESS_TIMEOUT)),
             ..Capabilities::default()
         }
     }

@@ -11,7 +11,7 @@ use quorate_view::stage::{ClusterView, count};
 use quorate_view::wording::Tone;
 
 use super::edges::{Edges, Stroke};
-use super::marks::{CountMark, Fill, Seat, SeatRow, SeatSign};
+use super::marks::{CountMark, Fill, SeatMark, SeatRowMark, SeatSign};
 use super::{GroupKind, GroupOwner, ShapeGroup};
 use crate::geometry::cubic::CubicBezier;
 use crate::geometry::outline::Outline;
@@ -59,8 +59,8 @@ pub(crate) fn result_fill(tone: Tone, hue: Option<Hue>) -> Fill {
     }
 }
 
-fn seat_row(row: count::SeatRow, lang: Lang) -> SeatRow {
-    let seats = row.seats.iter().map(|seat| Seat {
+fn seat_row(row: count::SeatRow, lang: Lang) -> SeatRowMark {
+    let seats = row.seats.iter().map(|seat| SeatMark {
         weight: seat.weight,
         ..seat_mark(
             seat.voter.display_number().to_string(),
@@ -69,7 +69,7 @@ fn seat_row(row: count::SeatRow, lang: Lang) -> SeatRow {
             seat.is_reserved,
         )
     });
-    SeatRow {
+    SeatRowMark {
         name: row.name.map_or("", |name| t(lang, name)).to_owned(),
         votes: row.votes.map_or_else(String::new, |it| render(&it, lang)),
         seats: seats.collect(),
@@ -81,7 +81,7 @@ fn seat_row(row: count::SeatRow, lang: Lang) -> SeatRow {
 
 /// Returns the mark of one seat. It shows the voter's `name` once that has voted, or always if the seat
 /// `is_reserved` for it.
-pub(super) fn seat_mark(name: String, state: SeatState, hue: Hue, is_reserved: bool) -> Seat {
+pub(super) fn seat_mark(name: String, state: SeatState, hue: Hue, is_reserved: bool) -> SeatMark {
     let (fill, sign, has_voted) = match state {
         SeatState::Counted => (Fill::counted(hue), None, true),
         SeatState::Outdated => (Fill::Outlined(hue.into()), None, true),
@@ -97,9 +97,9 @@ pub(super) fn seat_mark(name: String, state: SeatState, hue: Hue, is_reserved: b
     } else {
         String::new()
     };
-    Seat {
+    SeatMark {
         sign,
-        ..Seat::new(name, fill)
+        ..SeatMark::new(name, fill)
     }
 }
 

@@ -14,7 +14,7 @@ use quorate_view::stage::{ClusterView, NodeFill};
 
 use super::bands::Band;
 use super::counts::seat_mark;
-use super::marks::{Fill, NodeForm, NodeMark, SeatRow, centered_text, seat_shapes};
+use super::marks::{Fill, NodeForm, NodeMark, SeatRowMark, centered_text, seat_shapes};
 use super::messages::markers;
 use super::messages::token::{INCIDENTAL_PAINT, INCIDENTAL_RADIUS, Token};
 use super::{Badge, MESSAGE_RADIUS, blocktree, countdowns, flow, links, logs, partitions};
@@ -194,10 +194,10 @@ fn seats() -> Vec<LegendEntry> {
         let seat = |(number, state): (u8, &SeatState)| {
             seat_mark(number.to_string(), *state, Hue::Undecided, false)
         };
-        let row = SeatRow {
+        let row = SeatRowMark {
             seats: (1..).zip(states).map(seat).collect(),
             threshold: threshold.map(|votes| (votes, String::new())),
-            ..SeatRow::default()
+            ..SeatRowMark::default()
         };
         let area = Rect::from_center(CENTER, BOUNDS.w, 30.0);
         entry(

@@ -3,7 +3,7 @@
 use quorate_core::i18n::TextKey;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
-use quorate_protocol_api::tally::{Count, JointKind, Requirement, Subject, Tally};
+use quorate_protocol_api::tally::{JointKind, Requirement, Subject, Tally, VoteTotals};
 
 use super::Tone;
 use crate::outcome::{Absence, Shortfall, VoterState};
@@ -35,7 +35,7 @@ pub(crate) fn describe_votes(tally: &Tally) -> LocalizedMsg {
             msg!("status.votes.datacenters", count = tally.count_label())
         }
         None => {
-            let Count { votes, total, .. } = tally.count();
+            let VoteTotals { votes, total, .. } = tally.count();
             msg!(
                 "flow.count",
                 count = votes,
@@ -111,7 +111,7 @@ pub(super) fn counted_part(tally: &Tally, request: LocalizedMsg) -> LocalizedMsg
 pub(super) fn threshold(tally: &Tally) -> Option<(u8, u8)> {
     match tally.counts()[..] {
         [
-            Count {
+            VoteTotals {
                 required: Some(required),
                 total,
                 ..

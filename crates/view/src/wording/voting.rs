@@ -4,7 +4,7 @@ use quorate_core::ids::NodeSet;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::Command;
-use quorate_protocol_api::tally::{Count, Subject, Tally, VoteKind};
+use quorate_protocol_api::tally::{Subject, Tally, VoteKind, VoteTotals};
 use quorate_protocol_api::view_model::TallyView;
 
 use super::votes::{counted_part, describe_votes, quorum_name, threshold, vote_unit};
@@ -36,7 +36,7 @@ pub(crate) fn describe_count(view: &TallyView, vocabulary: &Vocabulary) -> Local
             msg!("status.tally.older_term", title = title, count = count)
         }
         [
-            Count {
+            VoteTotals {
                 required: Some(required),
                 ..
             },

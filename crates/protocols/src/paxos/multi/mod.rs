@@ -29,7 +29,8 @@ use quorate_core::op::{Key, LogCommand};
 use quorate_protocol_api::extensions::{Extensions, Leadership};
 use quorate_protocol_api::rules::DecisionPoint;
 use quorate_protocol_api::{
-    Attempt, Capabilities, Input, Outbox, Property, PropertyId, Protocol, Slot, SlotContent, State,
+    AttemptTiming, Capabilities, Input, Outbox, Property, PropertyId, Protocol, Slot, SlotContent,
+    State,
 };
 
 use super::{AcceptedValue, Ballot, Config, rules};
@@ -145,7 +146,7 @@ impl Protocol for MultiPaxos {
 
     fn capabilities(&self) -> Capabilities {
         Capabilities {
-            attempt: Some(Attempt::one_round_trip(
+            attempt: Some(AttemptTiming::one_round_trip(
                 self.settings.scaled_timeout(super::MIN_ELECTION_PERCENT),
             )),
             ..Capabilities::default()

@@ -28,8 +28,8 @@ use quorate_protocol_api::initial_state::Acceptor;
 use quorate_protocol_api::rules::DecisionPoint;
 use quorate_protocol_api::tally::{Tally, TallyOutcome};
 use quorate_protocol_api::{
-    Attempt, AttemptTimeout, Capabilities, Input, Outbox, Property, PropertyId, Protocol, Slot,
-    SlotContent, State, TimerDuration,
+    AttemptTimeout, AttemptTiming, Capabilities, Input, Outbox, Property, PropertyId, Protocol,
+    Slot, SlotContent, State, TimerDuration,
 };
 
 use super::{AcceptedValue, Ballot, Config, rules};
@@ -161,7 +161,7 @@ impl Protocol for SinglePaxos {
             compares_only_commands: true,
             tolerates_partial_partitions: true,
             // The client's own round trip, and one for each phase.
-            attempt: Some(Attempt {
+            attempt: Some(AttemptTiming {
                 round_trips: 3,
                 timeout: AttemptTimeout::Client,
             }),

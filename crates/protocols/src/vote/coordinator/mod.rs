@@ -33,7 +33,7 @@ use quorate_protocol_api::extensions::{Extensions, Leadership, Refusals};
 use quorate_protocol_api::quorum::majority;
 use quorate_protocol_api::rules::DecisionPoint;
 use quorate_protocol_api::{
-    Attempt, Capabilities, Input, Outbox, Property, Protocol, Slot, SlotContent, State,
+    AttemptTiming, Capabilities, Input, Outbox, Property, Protocol, Slot, SlotContent, State,
 };
 
 use super::{Config, HEARTBEAT_PERCENT, MAX_ELECTION_PERCENT, MIN_ELECTION_PERCENT, rules};
@@ -175,7 +175,7 @@ impl Protocol for CoordinatorVote {
 
     fn capabilities(&self) -> Capabilities {
         Capabilities {
-            attempt: Some(Attempt::one_round_trip(
+            attempt: Some(AttemptTiming::one_round_trip(
                 self.settings.scaled_timeout(MIN_ELECTION_PERCENT),
             )),
             ..Capabilities::default()

@@ -42,7 +42,7 @@ use quorate_protocol_api::doubt::{DecidedValue, KeyReport, KeyReports, OpenVote}
 use quorate_protocol_api::extensions::{Extensions, Refusals};
 use quorate_protocol_api::rules::DecisionPoint;
 use quorate_protocol_api::{
-    Attempt, Capabilities, Input, Outbox, Property, Protocol, Slot, SlotContent, State,
+    AttemptTiming, Capabilities, Input, Outbox, Property, Protocol, Slot, SlotContent, State,
     TimerDuration,
 };
 
@@ -256,7 +256,8 @@ impl Protocol for LeaderlessVote {
         Capabilities {
             tolerates_partial_partitions: true,
             // A contested proposal moves to a new slot after the timeout. With `give_up_ms`, it ends anyway.
-            attempt: (!self.gives_up()).then(|| Attempt::one_round_trip(self.settings.timeout)),
+            attempt: (!self.gives_up())
+                .then(|| AttemptTiming::one_round_trip(self.settings.timeout)),
             ..Capabilities::default()
         }
     }

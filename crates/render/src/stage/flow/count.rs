@@ -8,7 +8,7 @@ use crate::geometry::outline::Outline;
 use crate::picture::{ColorToken, Shape};
 use crate::stage::ShapeGroup;
 use crate::stage::counts::{self, capitalized, count_mark, result_fill};
-use crate::stage::marks::{CountMark, Fill, Seat, SeatRow};
+use crate::stage::marks::{CountMark, Fill, SeatMark, SeatRowMark};
 
 impl ChartPainter<'_> {
     /// Returns the hexagon with its seats, and its words.
@@ -59,10 +59,10 @@ impl ChartPainter<'_> {
     fn empty_mark(&self, fill: Fill) -> CountMark {
         let chart = &self.chart;
         let row = match chart.count.seats {
-            Seats::Empty { required, total } => Some(SeatRow {
-                seats: vec![Seat::new("", Fill::Empty); total.into()],
+            Seats::Empty { required, total } => Some(SeatRowMark {
+                seats: vec![SeatMark::new("", Fill::Empty); total.into()],
                 threshold: required.map(|count| (count, String::new())),
-                ..SeatRow::default()
+                ..SeatRowMark::default()
             }),
             Seats::None | Seats::Counted(_) => None,
         };

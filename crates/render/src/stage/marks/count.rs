@@ -26,7 +26,7 @@ const HALO: f64 = 4.0;
 
 /// The place of one voter in a count.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Seat {
+pub struct SeatMark {
     /// Shown where there is room for it.
     pub name: String,
     /// The number of votes that the voter has. The seat is drawn once for each.
@@ -45,12 +45,12 @@ pub enum SeatSign {
 
 /// The seats that count toward one threshold.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct SeatRow {
+pub struct SeatRowMark {
     /// The label that distinguishes this row when a count has two.
     pub name: String,
     /// The votes of one of two rows, such as "Promise: 2 of 3", which replace its name if there is room.
     pub votes: String,
-    pub seats: Vec<Seat>,
+    pub seats: Vec<SeatMark>,
     /// The number of votes before the tick, and its label, such as "needs 4".
     pub threshold: Option<(u8, String)>,
 }
@@ -60,7 +60,7 @@ pub struct SeatRow {
 pub struct CountMark {
     pub heading: Vec<String>,
     /// At most two rows.
-    pub rows: Vec<SeatRow>,
+    pub rows: Vec<SeatRowMark>,
     pub result: Vec<String>,
     /// What has been counted, such as "3 of 5 votes".
     pub detail: Vec<String>,
@@ -70,9 +70,9 @@ pub struct CountMark {
     pub backdrop: Option<Fill>,
 }
 
-impl Seat {
-    pub fn new(name: impl Into<String>, fill: Fill) -> Seat {
-        Seat {
+impl SeatMark {
+    pub fn new(name: impl Into<String>, fill: Fill) -> SeatMark {
+        SeatMark {
             name: name.into(),
             weight: 1,
             fill,
@@ -145,7 +145,7 @@ impl CountMark {
         first_legible(&self.result, MIN_RESULT_SIZE, areas.body().w)
     }
 
-    fn placed_rows(&self, areas: CountAreas) -> impl Iterator<Item = (&SeatRow, SeatPlaces)> {
+    fn placed_rows(&self, areas: CountAreas) -> impl Iterator<Item = (&SeatRowMark, SeatPlaces)> {
         self.rows.iter().enumerate().map(move |(index, row)| {
             let votes = row.seats.iter().map(|seat| usize::from(seat.weight)).sum();
             (row, areas.seats(index, self.rows.len(), votes))
@@ -224,7 +224,7 @@ fn first_legible(wordings: &[String], size: f64, width: f64) -> usize {
 
 /// Returns the seats of a row, and its tick. All seats that look alike are one shape, since there can be a
 /// hundred.
-pub(in crate::stage) fn seat_shapes(row: &SeatRow, places: SeatPlaces) -> Vec<Shape> {
+pub(in crate::stage) fn seat_shapes(row: &SeatRowMark, places: SeatPlaces) -> Vec<Shape> {
     let seats = row.seats.iter();
     let seats = seats.flat_map(|seat| repeat_n(seat, seat.weight.into()));
     let mut outlines: Vec<(Paint, String)> = Vec::new();

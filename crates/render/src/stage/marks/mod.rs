@@ -13,7 +13,7 @@ use quorate_view::stage::count::Hue;
 use crate::geometry::{Point, Rect, point};
 use crate::picture::{Anchor, ColorToken, Paint, Shape, TextStyle};
 pub(super) use count::seat_shapes;
-pub use count::{CountMark, Seat, SeatRow, SeatSign};
+pub use count::{CountMark, SeatMark, SeatRowMark, SeatSign};
 pub(super) use node::strike_through;
 pub use node::{NodeForm, NodeMark, NodeShapes, NodeText, Note};
 

@@ -5,7 +5,7 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::host::NodeStatus;
-use quorate_protocol_api::tally::{self, JointKind, Requirement, Subject};
+use quorate_protocol_api::tally::{JointKind, Requirement, Subject, VoteTotals};
 
 use super::{Count, Hue, Vote};
 use crate::outcome::Attempt;
@@ -173,7 +173,7 @@ fn group_names(requirement: &Requirement) -> [TextKey; 2] {
 
 fn threshold(
     attempt: &Attempt,
-    group: tally::Count,
+    group: VoteTotals,
     cluster: &ClusterView,
 ) -> Option<(u8, LocalizedMsg)> {
     let tally = &attempt.tally;
@@ -225,7 +225,7 @@ fn grid_line(attempt: &Attempt) -> Option<NodeSet> {
 /// Yes votes fill the seats from the left as they arrive, followed by the `late` ones. Then come the
 /// votes that may still arrive, the no votes, and the nodes that cannot vote. If it matters which
 /// nodes vote, each has a fixed seat instead, and a grid has only one of its lines.
-fn seating(attempt: &Attempt, group: tally::Count, late: &[NodeId]) -> Vec<NodeId> {
+fn seating(attempt: &Attempt, group: VoteTotals, late: &[NodeId]) -> Vec<NodeId> {
     let tally = &attempt.tally;
     if tally.quorum_sets().is_some() {
         return grid_line(attempt).unwrap_or(tally.voters).iter().collect();
