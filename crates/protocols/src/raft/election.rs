@@ -55,7 +55,9 @@ impl StepContext<'_, Raft> {
     /// Ends any candidacy or leadership. The term and the vote stay as they are.
     pub(super) fn become_follower(&mut self) {
         self.out.abandon_tallies();
-        if self.is_leader() {
+        let was_leader = self.is_leader();
+        self.volatile.role = Role::Follower;
+        if was_leader {
             for timer in [
                 Timer::Heartbeat,
                 Timer::CheckQuorum,
@@ -64,11 +66,8 @@ impl StepContext<'_, Raft> {
                 self.out.cancel_timer(timer);
             }
             self.volatile.leader = None;
-            self.volatile.role = Role::Follower;
             self.reset_election_timer();
         }
-        self.volatile.role = Role::Follower;
-        debug_assert!(!self.is_leader(), "the node is a follower");
     }
 
     /// Stands for election, because no leader has been heard from for a whole timeout.
@@ -95,13 +94,12 @@ impl StepContext<'_, Raft> {
             granted: NodeSet::EMPTY.with(self.me),
             rejected: NodeSet::EMPTY,
         };
-        let mut term = self.durable.current_term + 1;
+        let term = self.durable.current_term + 1;
         if reason == VoteReason::PreVote {
             self.out.abandon_tallies();
             self.volatile.role = Role::PreCandidate(tally);
         } else {
             self.advance_term(term);
-            term = self.durable.current_term;
             self.durable.voted_for = Some(self.me);
             self.volatile.role = Role::Candidate(tally);
         }
