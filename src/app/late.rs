@@ -93,7 +93,7 @@ pub(super) fn for_session() -> Option<quorate_session::LateParts> {
 impl App {
     /// Renders one of the tools' views, or nothing while their code is missing.
     pub(super) fn late(&self, view: fn(&Tools) -> fn(&App) -> Html) -> Html {
-        tools().map_or_else(Html::default, |tools| view(tools)(self))
+        tools().map_or_default(|tools| view(tools)(self))
     }
 
     /// Returns the plugin, once the session has its extension.

@@ -163,7 +163,7 @@ fn held_back_layers(link: &UrlFragment) -> Option<Vec<Layer>> {
     let Some(names) = link.extra(HELD_BACK) else {
         let staging = link.extra(SLIDE).and_then(built_in::slide);
         let staging = staging.and_then(Staging::on_slide);
-        return Some(staging.map_or_else(Vec::new, |it| it.hidden_until_answer.to_vec()));
+        return Some(staging.map_or_default(|it| it.hidden_until_answer.to_vec()));
     };
     let parse = |name: &str| serde_json::from_value(name.into()).ok();
     names.split(',').map(parse).collect()

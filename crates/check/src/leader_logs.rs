@@ -119,6 +119,8 @@ impl Election {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use quorate_core::op::LogCommand;
 
     use super::*;
@@ -135,10 +137,10 @@ mod tests {
         logs.on_leader_entry(NO_OP);
         assert_eq!(logs.on_election(NodeId(2), 3, 0), None);
         assert_eq!(logs.on_commit(0, NO_OP, 3), None);
-        assert!(matches!(
+        assert_matches!(
             logs.on_commit(0, NO_OP, 1),
             Some(ViolationKind::IncompleteLeader { term: 2, .. })
-        ));
+        );
     }
 
     #[test]

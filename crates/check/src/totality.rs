@@ -30,7 +30,7 @@ pub fn partial_deliveries<'a, P: Protocol>(
     let mut broadcasts: BTreeMap<Slot, BTreeMap<NodeId, Command>> = BTreeMap::new();
     for (node, durable) in correct.clone() {
         let extension = protocol.extensions().broadcasts;
-        for (slot, command) in extension.map_or_else(Vec::new, |it| it.deliveries(durable)) {
+        for (slot, command) in extension.map_or_default(|it| it.deliveries(durable)) {
             broadcasts.entry(slot).or_default().insert(node, command);
         }
     }

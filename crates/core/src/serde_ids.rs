@@ -127,7 +127,7 @@ pub fn parse_micros(text: &str) -> Option<u64> {
         Some(millis) => (millis, 3),
         None => (text.strip_suffix('s')?, 6),
     };
-    let number = number.strip_suffix(' ').unwrap_or(number);
+    let number = number.trim_suffix(' ');
     let (integer, fraction) = number.split_once('.').unwrap_or((number, "0"));
     let is_digits = |text: &str| !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit());
     let is_valid = is_digits(integer) && is_digits(fraction) && fraction.len() <= decimal_places;

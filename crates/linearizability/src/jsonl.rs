@@ -185,7 +185,7 @@ pub fn parse(bytes: &[u8], model: Model) -> Result<HistoryFile, ParseError> {
             kind: ParseErrorKind::FileTooLarge,
         });
     }
-    let bytes = bytes.strip_prefix(BYTE_ORDER_MARK).unwrap_or(bytes);
+    let bytes = bytes.trim_prefix(BYTE_ORDER_MARK);
     for (index, line) in bytes.split(|&byte| byte == b'\n').enumerate() {
         if !line.trim_ascii().is_empty() {
             parser

@@ -106,7 +106,7 @@ impl Run {
         let payments = running.flat_map(|(id, node)| {
             let blockchain = self.protocol.extensions().blockchain;
             let chain = blockchain.map(|it| it.chain_view(id, &node.durable, &node.volatile));
-            let payments = chain.map_or_else(Vec::new, |chain| chain.pending_payments());
+            let payments = chain.map_or_default(|chain| chain.pending_payments());
             payments.into_iter().map(move |payment| (id, payment))
         });
         payments.collect()
@@ -118,7 +118,7 @@ impl Run {
         let node = &self.cursor.world.nodes[id.index()];
         let blockchain = self.protocol.extensions().blockchain;
         let chain = blockchain.map(|it| it.chain_view(id, &node.durable, &node.volatile));
-        let mut blocks = chain.map_or_else(Vec::new, |chain| chain.new_blocks(&|_| false));
+        let mut blocks = chain.map_or_default(|chain| chain.new_blocks(&|_| false));
         blocks.retain(|block| block.parent.is_some());
         blocks
     }

@@ -31,7 +31,7 @@ pub fn find_no_ops(file: &ScenarioFile, deadline: Deadline) -> Vec<LocalizedMsg>
     let expect_end = file.expect.as_ref().map(|expect| expect.until);
     let quiz_end = file.question.as_ref().map(|question| question.until);
     let end = expect_end.or(quiz_end);
-    let mut warnings = end.map_or(Vec::new(), |end| find_late_captions(&file.captions, end));
+    let mut warnings = end.map_or_default(|end| find_late_captions(&file.captions, end));
     warnings.extend(find_unknown_comparison(file));
     warnings.extend(find_unused_settings(file));
     warnings.extend(find_skipped_actions(file, deadline));

@@ -93,7 +93,7 @@ impl ScreenReader {
 pub(crate) fn verdicts(session: &Session) -> (String, String) {
     let parts = stage(session, LAPTOP, session.is_user_in_control());
     let counts = parts.iter().find(|(name, _)| *name == "count");
-    let counts = counts.map_or_else(String::new, |(_, items)| items.join(" | "));
+    let counts = counts.map_or_default(|(_, items)| items.join(" | "));
     (counts, sentence(session).join(" | "))
 }
 

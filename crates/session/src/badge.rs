@@ -80,6 +80,8 @@ impl Badge {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use quorate_core::i18n::{Lang, render};
     use quorate_core::ids::Micros;
     use quorate_protocol_api::params::ParamValue;
@@ -107,7 +109,7 @@ mod tests {
         assert_eq!(badge_at(&scenario, 1_000), None);
         scenario.set_param("read", ParamValue::Number(2));
         let badge = badge_at(&scenario, 1_000);
-        assert!(matches!(badge, Some(Badge::UnsafeSetting(_))), "{badge:?}");
+        assert_matches!(badge, Some(Badge::UnsafeSetting(_)), "{badge:?}");
     }
 
     #[test]
@@ -127,19 +129,19 @@ mod tests {
         let scenario = fixture_scenario("vote-retry-not-linearizable");
         assert_eq!(badge_at(&scenario, 1_000), None);
         let badge = badge_at(&scenario, 40_000);
-        assert!(matches!(badge, Some(Badge::NotGuaranteed(_))), "{badge:?}");
+        assert_matches!(badge, Some(Badge::NotGuaranteed(_)), "{badge:?}");
     }
 
     #[test]
     fn broken_rule_is_unsafe_before_anything_is_violated() {
         let badge = badge_at(&built_in("raft-figure-8"), 0);
-        assert!(matches!(badge, Some(Badge::NotGuaranteed(_))), "{badge:?}");
+        assert_matches!(badge, Some(Badge::NotGuaranteed(_)), "{badge:?}");
     }
 
     #[test]
     fn violated_liveness_property_does_not_hold() {
         let badge = badge_at(&built_in("broadcast-skip-ready"), 35_000);
-        assert!(matches!(badge, Some(Badge::Violated(_))), "{badge:?}");
+        assert_matches!(badge, Some(Badge::Violated(_)), "{badge:?}");
     }
 
     #[test]

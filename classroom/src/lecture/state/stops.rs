@@ -42,9 +42,7 @@ impl<'a> Scene<'a> {
 
     /// Returns the lines of the text slide that have appeared.
     pub fn shown_lines(self) -> Vec<&'a LocalizedString> {
-        let mut lines = self
-            .text_slide()
-            .map_or_else(Vec::new, Slide::written_lines);
+        let mut lines = self.text_slide().map_or_default(Slide::written_lines);
         lines.truncate(self.revealed() + 1);
         lines
     }
@@ -106,7 +104,7 @@ impl<'a> Scene<'a> {
     /// Returns the stops of the step on screen, or none if its run has been changed.
     pub(crate) fn slide_stops(self, presets: &Presets) -> Vec<SlideStop> {
         let step = self.shown_step();
-        step.map_or_else(Vec::new, |step| step.stops(&self.captions(presets)))
+        step.map_or_default(|step| step.stops(&self.captions(presets)))
     }
 
     fn slide_state(self) -> SlideStop {

@@ -64,7 +64,7 @@ pub(crate) fn step_title(step: &LessonStep, lang: Lang) -> String {
         return text.in_lang(lang).to_owned();
     }
     let protocol = registry::definition(&step.scenario.protocol);
-    protocol.map_or(String::new(), |protocol| t(lang, protocol.name).to_owned())
+    protocol.map_or_default(|protocol| t(lang, protocol.name).to_owned())
 }
 
 pub(crate) fn slide_title(slide: &Slide, lang: Lang) -> String {

@@ -48,7 +48,7 @@ pub(crate) fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
     let results = use_memo((exercise.clone(), checked_values), |(exercise, values)| {
         values
             .as_ref()
-            .map_or_else(Vec::new, |values| exercise.run_trials(values))
+            .map_or_default(|values| exercise.run_trials(values))
     });
     let setting = |(index, setting): (usize, &ParamRange)| {
         let value = |value: u32| {

@@ -51,7 +51,7 @@ impl RunningJobs {
         job_ids: &mut JobIds,
         effects: &mut Vec<BrowserEffect>,
     ) {
-        let awaited = practice.map_or_else(Vec::new, Practice::awaited_jobs);
+        let awaited = practice.map_or_default(Practice::awaited_jobs);
         let obsolete = self.0.extract_if(.., |(_, job)| !awaited.contains(job));
         effects.extend(obsolete.map(|(id, _)| BrowserEffect::CancelJob(id)));
         for job in awaited {

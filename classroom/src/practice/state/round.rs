@@ -124,7 +124,7 @@ impl Round {
         let question = turn.question();
         let choice = response.choice().map(|index| &question.choices[index]);
         let is_correct = choice.map(|choice| choice.verdict == AnswerVerdict::Correct);
-        let rules = choice.map_or_else(Vec::new, |choice| choice.rules.clone());
+        let rules = choice.map_or_default(|choice| choice.rules.clone());
         self.results.push(DecisionResult {
             point: question.record.point,
             rules,

@@ -1,5 +1,7 @@
 //! Every lecture that the editor stores or saves opens again, and stored data is never discarded.
 
+use std::assert_matches;
+
 use quorate_classroom::extension::ClassroomSession as _;
 use quorate_classroom::lecture::state::addition::Addition;
 use quorate_classroom::lecture::state::store::{LectureEdit, LectureIntent};
@@ -281,7 +283,7 @@ fn slide_of_a_lesson_starts_where_the_user_has_paused() {
     user.dispatch(Intent::GoToTime(paused_at));
     user.dispatch(LectureIntent::AddSlide.into());
     let slides = &lectures(&user)[0].slides;
-    assert!(matches!(slides[0].content, SlideContent::BuiltIn(_)));
+    assert_matches!(slides[0].content, SlideContent::BuiltIn(_));
     assert_eq!(slides[1].start(), Some(paused_at));
 }
 

@@ -1,5 +1,6 @@
 //! "Be a node": rounds of generated questions, and playing a node of a sandbox.
 
+use std::assert_matches;
 use std::rc::Rc;
 
 use quorate_classroom::extension::ClassroomSession as _;
@@ -290,10 +291,10 @@ fn round_resumes_after_reload_and_back() {
 
     let mut user = user.reload();
     assert!(is_asking(&user.session) && user.turn() == second);
-    assert!(matches!(
+    assert_matches!(
         user.session.active_run().panels().hidden,
         Hidden::UnknownTo(_)
-    ));
+    );
     assert_eq!(
         user.take_jobs().len(),
         1,

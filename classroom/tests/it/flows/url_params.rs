@@ -19,7 +19,7 @@ fn open(address: &str) -> TestUser {
 
 fn toast(user: &TestUser) -> String {
     let latest = user.session.toasts().latest();
-    latest.map_or_else(String::new, |toast| render(&toast.text, Lang::En))
+    latest.map_or_default(|toast| render(&toast.text, Lang::En))
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! Plays a node of a run that was not generated for practice.
 
+use std::assert_matches;
+
 use quorate_classroom::practice::{
     AnswerVerdict, Harm, MistakeOutcome, Question, find_consequence, is_playable, next_question,
 };
@@ -108,8 +110,9 @@ fn early_commit_loses_the_write_even_if_a_node_must_be_restarted() {
     let question = &play(&scenario, NodeId(0))[0];
     assert_eq!(question.decision.point, vote::COMMIT);
     let consequence = find_consequence(&question.decision, YES).expect("the choice is wrong");
-    assert!(
-        matches!(consequence.harm(), Some(Harm::LostWrite { .. })),
+    assert_matches!(
+        consequence.harm(),
+        Some(Harm::LostWrite { .. }),
         "{consequence:?}"
     );
     assert_replays(&question.decision, &consequence);
@@ -139,8 +142,9 @@ fn vote_during_a_lease_causes_a_stale_read() {
         Some((question.decision, consequence))
     });
     let (decision, consequence) = wrong_vote.expect("a follower is asked for its vote");
-    assert!(
-        matches!(consequence.harm(), Some(Harm::StaleRead { .. })),
+    assert_matches!(
+        consequence.harm(),
+        Some(Harm::StaleRead { .. }),
         "{consequence:?}"
     );
     assert_replays(&decision, &consequence);

@@ -1,5 +1,6 @@
 //! Tests of `quorate sweep` and `quorate merge`.
 
+use std::assert_matches;
 use std::fs;
 use std::path::Path;
 
@@ -262,6 +263,6 @@ fn without_until_a_run_ends_when_its_planned_requests_are_answered_or_overdue() 
     // A client that generates requests always has another, for which the run does not wait.
     file["clients"]["request_interval"] = json!("1ms");
     let [_, answered, in_flight, _] = counts(&file, &[]);
-    assert!(matches!(answered.as_u64(), Some(3..=4)), "{answered}");
+    assert_matches!(answered.as_u64(), Some(3..=4), "{answered}");
     assert_eq!(in_flight, 1);
 }

@@ -1,5 +1,7 @@
 //! Compares the checker with independent ones on small random histories.
 
+use std::assert_matches;
+
 use quorate_linearizability::{Action, CheckResult, History, Model, check, sequential};
 use quorate_test_support::tier;
 use stateright::semantics::{
@@ -294,8 +296,9 @@ fn linearizable_history_is_sequentially_consistent() {
         }
         if brute_force::is_linearizable(&history) {
             let result = sequential::check(&history, 100_000);
-            assert!(
-                matches!(result, sequential::SequentialResult::Consistent(_)),
+            assert_matches!(
+                result,
+                sequential::SequentialResult::Consistent(_),
                 "{seed}:\n{}",
                 brute_force::format_history(&history)
             );

@@ -1,5 +1,7 @@
 //! Small handwritten histories with known results.
 
+use std::assert_matches;
+
 use quorate_linearizability::{CheckResult, Conflict, Model, check, jsonl};
 
 /// Checks a history and asserts that it first fails at the 1-based line `failing_line`, or is
@@ -56,12 +58,9 @@ fn register_reads_need_a_preceding_or_concurrent_write() {
     check("A read null 1..2", None);
     check("A write 1 1..2\n B read 1 3..4", None);
     let unwritten = check("A read 1 1..2", Some(1));
-    assert!(matches!(unwritten, Some(Conflict::NeverWritten { .. })));
+    assert_matches!(unwritten, Some(Conflict::NeverWritten { .. }));
     let early = check("A read 1 1..2\n B write 1 3..4", Some(1));
-    assert!(matches!(
-        early,
-        Some(Conflict::NotYetWritten { write: 1, .. })
-    ));
+    assert_matches!(early, Some(Conflict::NotYetWritten { write: 1, .. }));
     // A return and a call with the same timestamp are concurrent.
     check("A read 1 1..3\n B write 1 3..4", None);
     check(
@@ -149,8 +148,9 @@ fn compare_and_set_results_must_match_state() {
         "A write 0 0..1\n B cas 0 1 succeeded 2..9\n C cas 0 2 succeeded 3..10",
         Some(3),
     );
-    assert!(
-        matches!(twice, Some(Conflict::SwappedTwice { other: 1, .. })),
+    assert_matches!(
+        twice,
+        Some(Conflict::SwappedTwice { other: 1, .. }),
         "{twice:?}"
     );
     check(
@@ -234,10 +234,7 @@ fn keys_are_independent_and_values_compare_structurally() {
         "a missing key and a null key are the same"
     );
     let verdict = check(file.history, 1_000).1;
-    assert!(
-        matches!(verdict, CheckResult::Linearizable { .. }),
-        "{verdict:?}"
-    );
+    assert_matches!(verdict, CheckResult::Linearizable { .. }, "{verdict:?}");
 }
 
 #[test]
@@ -268,8 +265,8 @@ fn sequential_consistency_ignores_real_time() {
     let early = "A write 1 0..1\nA write 2 2..?\nB read 2 4..5\nB read 1 6..7";
     assert_eq!(sequential(early), SequentialResult::Inconsistent);
     let separate_writers = "A write 1 0..?\nC write 2 2..3\nB read 2 4..5\nB read 1 6..7";
-    assert!(matches!(
+    assert_matches!(
         sequential(separate_writers),
         SequentialResult::Consistent(_)
-    ));
+    );
 }

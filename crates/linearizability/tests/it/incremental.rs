@@ -1,5 +1,7 @@
 //! Tests that the incremental checker agrees with the batch checker.
 
+use std::assert_matches;
+
 use quorate_linearizability::incremental::{IncrementalChecker, KeyStatus};
 use quorate_linearizability::{Action, CheckResult, History, Model, Operation, Value, check};
 use quorate_test_support::tier;
@@ -190,8 +192,9 @@ fn abandoned_writes_join_a_check_only_when_they_are_read() {
             complete(&mut checker, second);
         }
         let status = complete(&mut checker, first);
-        assert!(
-            matches!(status, KeyStatus::NotLinearizable { .. }),
+        assert_matches!(
+            status,
+            KeyStatus::NotLinearizable { .. },
             "a write takes effect only once: {status:?}"
         );
     }
@@ -268,7 +271,7 @@ fn completed_operations_are_dropped_at_each_cut() {
     let read = checker.record_call(1, 0, Read(None));
     let first = checker.intern("0");
     let status = checker.record_response(read, Read(Some(first)));
-    assert!(matches!(status, KeyStatus::NotLinearizable { .. }));
+    assert_matches!(status, KeyStatus::NotLinearizable { .. });
 }
 
 /// Sixteen clients use one key, each calling again as soon as it is answered. Every fourth
@@ -326,10 +329,7 @@ fn result_is_exact_however_long_ago_the_last_cut_was() {
 
     let unwritten = other.intern("0");
     let status = other.record_response(slow_read, Action::Read(Some(unwritten)));
-    assert!(
-        matches!(status, KeyStatus::NotLinearizable { .. }),
-        "{status:?}"
-    );
+    assert_matches!(status, KeyStatus::NotLinearizable { .. }, "{status:?}");
 }
 
 /// A read that stays open may return a value that the checker has guessed to be overwritten.
@@ -381,8 +381,5 @@ fn key_is_still_checked_after_a_cut_exceeds_the_budget() {
     let latest = Action::Read(values.last().copied());
     assert_eq!(complete(&mut checker, latest), KeyStatus::Linearizable);
     let status = complete(&mut checker, Action::Read(Some(values[0])));
-    assert!(
-        matches!(status, KeyStatus::NotLinearizable { .. }),
-        "{status:?}"
-    );
+    assert_matches!(status, KeyStatus::NotLinearizable { .. }, "{status:?}");
 }

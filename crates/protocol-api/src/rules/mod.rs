@@ -125,7 +125,7 @@ impl<P: Protocol> Outbox<P> {
     /// it did not reach because its last answer was no.
     pub fn take_decisions(&mut self) -> Vec<DecisionRecord> {
         let recorder = self.recorder.take();
-        let mut decisions = recorder.map_or(Vec::new(), |recorder| recorder.decisions);
+        let mut decisions = recorder.map_or_default(|recorder| recorder.decisions);
         if let Some(last) = decisions.last()
             && last.answer() == Some(false)
         {

@@ -58,9 +58,7 @@ impl Inspect for Register {
             unsafe_settings: self.unsafe_settings(),
             phases: PHASES.to_vec(),
             intersections: vec![overlap(&read), overlap(&write)],
-            datacenters: self
-                .wan_delay
-                .map_or(Vec::new(), |_| self.halves().to_vec()),
+            datacenters: self.wan_delay.map_or_default(|_| self.halves().to_vec()),
             handovers: self.handovers().collect(),
             response_deadline: response_deadline(self.timeout),
             has_read_quorums: true,

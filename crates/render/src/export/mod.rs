@@ -120,7 +120,7 @@ pub fn export(run: &Run, format: ExportFormat, options: RenderOptions) -> String
         ExportFormat::Json => json::run_json(run, span, lang),
         ExportFormat::Csv => csv::history_csv(run, lang),
         ExportFormat::Diagram | ExportFormat::Stage => export_picture(run, format, options)
-            .map_or_else(String::new, |picture| svg::to_svg(&picture, options.theme)),
+            .map_or_default(|picture| svg::to_svg(&picture, options.theme)),
     }
 }
 

@@ -71,7 +71,7 @@ fn seat_row(row: count::SeatRow, lang: Lang) -> SeatRowMark {
     });
     SeatRowMark {
         name: row.name.map_or("", |name| t(lang, name)).to_owned(),
-        votes: row.votes.map_or_else(String::new, |it| render(&it, lang)),
+        votes: row.votes.map_or_default(|it| render(&it, lang)),
         seats: seats.collect(),
         threshold: row
             .threshold

@@ -23,7 +23,7 @@ impl NodePainter<'_> {
         // A program's default role, "Node", would only repeat the name.
         let role = self.role(node).map(|role| self.say(&role));
         let role = role.filter(|role| !name.starts_with(role));
-        let role = role.as_deref().map_or_else(Vec::new, shortenings);
+        let role = role.as_deref().map_or_default(shortenings);
         // Below a diamond, a tag would lie across its edge. In a load test, the queue takes that place.
         let has_tag_place = self.layout.notes[node.id.index()].is_some()
             && self.layout.diamond(node.id).is_none()
@@ -71,7 +71,7 @@ impl NodePainter<'_> {
             let busy = load
                 .busy_percent
                 .filter(|_| node.status != NodeStatus::Down);
-            text.headline = busy.map_or_else(Vec::new, |percent| {
+            text.headline = busy.map_or_default(|percent| {
                 vec![
                     self.say(&msg!("load.busy", percent = percent)),
                     format!("{percent}%"),
@@ -214,9 +214,7 @@ impl NodePainter<'_> {
                 ..note
             });
         }
-        let version = rest
-            .strip_prefix(['(', '（'])
-            .and_then(|it| it.strip_suffix([')', '）']));
+        let version = rest.strip_circumfix(['(', '（'], [')', '）']);
         let wordings = shortenings(
             version
                 .filter(|_| self.cluster.has_read_quorums)

@@ -229,7 +229,7 @@ impl CounterexampleSearch {
             .passes
             .extend(unstarted.map(|pass| unstarted_report(pass, stop_reason)));
         let active = self.active.as_ref();
-        let exercised_now = active.map_or_else(Vec::new, ActivePass::exercised_properties);
+        let exercised_now = active.map_or_default(ActivePass::exercised_properties);
         coverage.unexercised.retain(|id| {
             !self.exercised.contains(id)
                 && !exercised_now.contains(id)

@@ -1,5 +1,7 @@
 //! Tests what Liveness says after a request has timed out without being retried.
 
+use std::assert_matches;
+
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, Response};
 use quorate_protocol_api::{PropertyId, Protocol as _};
@@ -40,8 +42,9 @@ fn time_out(scenario: &Scenario, faults: impl Fn(NodeSet) -> Vec<Action>) -> Run
     }
     run.advance_to(millis(20_000));
     let response = run.history(1)[0].answered.map(|(_, response)| response);
-    assert!(
-        matches!(response, Some(Response::Indeterminate | Response::Failed)),
+    assert_matches!(
+        response,
+        Some(Response::Indeterminate | Response::Failed),
         "{}: {response:?}",
         scenario.protocol
     );

@@ -106,7 +106,7 @@ impl Session {
             speed_control: self.speed_control(),
             history: history.map(History::to_saved),
             file_hashes: self.files.hashes.clone(),
-            extension: extension.map_or_else(String::new, |extension| extension.save()),
+            extension: extension.map_or_default(|extension| extension.save()),
         };
         SavedState {
             link: fragment.link(&page),

@@ -182,6 +182,8 @@ pub fn parent_origin(
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use serde_json::{Value, json};
 
     use super::EmbedCommand::Apply;
@@ -229,7 +231,7 @@ mod tests {
             assert_eq!(parse(&message), Ok(expected), "{message}");
         }
         let opened = parse(&json!({"command": "open", "run": "s=BQ&at=1.2"}));
-        assert!(matches!(opened, Ok(EmbedCommand::Open(fragment)) if fragment.scenario == "BQ"));
+        assert_matches!(opened, Ok(EmbedCommand::Open(fragment)) if fragment.scenario == "BQ");
     }
 
     #[test]

@@ -123,7 +123,7 @@ fn log_view_model(log: &LogView) -> LogViewModel {
             term: *term,
             term_label: (log.term_label)(*term),
             command: *command,
-            change: change.map_or_else(Vec::new, |(_, wordings)| wordings.clone()),
+            change: change.map_or_default(|(_, wordings)| wordings.clone()),
         }
     };
     let entries = (log.first_slot..).zip(&log.entries).skip(skip);

@@ -309,7 +309,7 @@ impl Assessor<'_> {
             Command::Write { value, .. } => Some(value),
             _ => None,
         });
-        let older = last.map_or_else(Vec::new, |it| older_writes(self.recent, it.invoked_at));
+        let older = last.map_or_default(|it| older_writes(self.recent, it.invoked_at));
         let is_older = |value| older.contains(&Command::Write { key, value });
         let stale = replicas
             .iter()

@@ -106,7 +106,7 @@ pub(super) fn node_detail(
             .extensions()
             .program
             .map(|program| program.source_view(&sim_node.durable, &sim_node.volatile))
-            .map_or_else(Vec::new, |source| source.current_lines),
+            .map_or_default(|source| source.current_lines),
         twins: twins(run, id),
     }
 }

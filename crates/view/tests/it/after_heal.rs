@@ -1,5 +1,7 @@
 //! Tests of what the screen says once a partition has healed.
 
+use std::assert_matches;
+
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{AdminCommand, Command, Key};
@@ -211,13 +213,13 @@ fn stale_read_is_marked() {
         open_scenario(&catalog::by_id("register-small-write-quorum").expect("it is built in"));
     wait(&mut run, 3_000);
     let cluster = cluster_view(&run);
-    assert!(matches!(
+    assert_matches!(
         cluster.clients[B.index()].outcome,
         ClientOutcome::Read {
             missed: Some(_),
             ..
         }
-    ));
+    );
     // The disabled rule that causes it also shows in the top bar.
     let steppers = ClusterSizes::new(&run.protocol_info(), &cluster).steppers;
     let effective: Vec<_> = steppers

@@ -99,7 +99,7 @@ fn committed_vote_of_five_has_three_solid_nodes_and_two_pale_ones() {
                     .filter(|look| look.fill == fill)
                     .map(|look| look.remark);
                 Vec::from_iter(
-                    remarks.map(|it| it.first().map_or(String::new(), |it| render(it, Lang::En))),
+                    remarks.map(|it| it.first().map_or_default(|it| render(it, Lang::En))),
                 )
             };
             assert_eq!(

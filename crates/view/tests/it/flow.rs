@@ -115,7 +115,7 @@ fn chart_with_selected(run: &Run, node: Option<NodeId>) -> Option<Chart> {
 
 fn english(wordings: &Wordings) -> String {
     let first = wordings.first();
-    first.map_or_else(String::new, |it| render(it, Lang::En))
+    first.map_or_default(|it| render(it, Lang::En))
 }
 
 fn count_votes(chart: &Chart, vote: Vote) -> usize {

@@ -1,5 +1,7 @@
 //! What the screen shows of the textbook figures in manual mode.
 
+use std::assert_matches;
+
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, Endpoint, NodeId};
 use quorate_core::msg;
@@ -96,11 +98,11 @@ fn status_tells_delivery_from_refusal_and_loss() {
         last_event(&run)
     };
     let event = outcome_at_node_2(3_500, &[]);
-    assert!(matches!(event, LastEvent::Delivered { .. }), "{event:?}");
+    assert_matches!(event, LastEvent::Delivered { .. }, "{event:?}");
     let event = outcome_at_node_2(5_500, &[]);
-    assert!(matches!(event, LastEvent::Refused { .. }), "{event:?}");
+    assert_matches!(event, LastEvent::Refused { .. }, "{event:?}");
     let event = outcome_at_node_2(3_500, &[Action::Kill(NodeId(1))]);
-    assert!(matches!(event, LastEvent::Lost { .. }), "{event:?}");
+    assert_matches!(event, LastEvent::Lost { .. }, "{event:?}");
 }
 
 #[test]

@@ -54,9 +54,7 @@ impl Controller<'_> {
     /// Cancels the jobs that the open document does not wait for. If it waits for one that has been
     /// canceled, as after undo or Back, its check is canceled too.
     pub(crate) fn sync_check_jobs(&mut self) {
-        let mut awaited = self
-            .task_check()
-            .map_or_else(Vec::new, TaskCheck::running_jobs);
+        let mut awaited = self.task_check().map_or_default(TaskCheck::running_jobs);
         if awaited
             .iter()
             .any(|id| !self.classroom.check_jobs.contains(id))

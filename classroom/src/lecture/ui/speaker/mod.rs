@@ -378,7 +378,7 @@ fn notes(position: &CoursePosition, state: &PresentationState) -> Html {
     };
     let staging = position.staging();
     let asked = staging.filter(|_| step.is_some() && state.replacement_text.is_none());
-    let lines = slide.map_or_else(Vec::new, Slide::written_lines);
+    let lines = slide.map_or_default(Slide::written_lines);
     let coming_lines = lines.into_iter().skip(position.revealed + 1);
     html! {
         <>

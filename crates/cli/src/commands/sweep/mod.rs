@@ -105,8 +105,7 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
         }
         if let Some(remaining) = remaining {
             bar.finish_and_clear();
-            let scope =
-                assignment.map_or(String::new(), |assignment| format!(" with {assignment}"));
+            let scope = assignment.map_or_default(|assignment| format!(" with {assignment}"));
             output::note(format_args!(
                 "interrupted: seeds {remaining} were not run{scope}"
             ));

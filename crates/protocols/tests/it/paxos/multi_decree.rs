@@ -1,5 +1,7 @@
 //! Single-step tests of Multi-Paxos.
 
+use std::assert_matches;
+
 use super::*;
 
 fn entry(ballot: Ballot, log_command: LogCommand) -> Entry<Ballot> {
@@ -112,14 +114,15 @@ fn rejected_leader_steps_down() {
     let own_ballot = ballot(1, 1);
     node.receive(1, promise(own_ballot, Vec::new()))
         .receive(2, promise(own_ballot, Vec::new()));
-    assert!(matches!(node.volatile, multi::Volatile::Leader { .. }));
+    assert_matches!(node.volatile, multi::Volatile::Leader { .. });
     let stale_rejection = multi::Message::Rejected {
         ballot: ballot(0, 1),
         promised: ballot(1, 3),
     };
     node.receive(3, stale_rejection);
-    assert!(
-        matches!(node.volatile, multi::Volatile::Leader { .. }),
+    assert_matches!(
+        node.volatile,
+        multi::Volatile::Leader { .. },
         "a rejection of an earlier ballot is ignored"
     );
     let promised = ballot(2, 3);
@@ -157,7 +160,7 @@ fn candidate_ignores_rejections_of_earlier_ballot() {
     }
     node.receive(1, promise(second, Vec::new()))
         .receive(2, promise(second, Vec::new()));
-    assert!(matches!(node.volatile, multi::Volatile::Leader { .. }));
+    assert_matches!(node.volatile, multi::Volatile::Leader { .. });
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! Requests whose client chooses the replicas.
 
+use std::assert_matches;
+
 use super::*;
 
 const CLIENT: ClientId = ClientId(0);
@@ -84,7 +86,7 @@ fn retries_use_no_substitute_or_speculative_request() {
     );
     // The client sends a refused read again, possibly to another coordinator.
     let (queried, stored, response) = cluster.send_to(None, READ, &[1, 2]);
-    assert!(matches!(queried[..], [2] | [1, 2]), "{queried:?}");
+    assert_matches!(queried[..], [2] | [1, 2], "{queried:?}");
     assert_eq!((stored, response), (vec![], unknown));
 }
 

@@ -234,8 +234,7 @@ impl Labels {
 /// Removes the punctuation that sets a detail off from what precedes it.
 fn as_detail(text: &str) -> &str {
     let text = text.trim_start_matches([' ', ',', '，', ':', '：']);
-    let inner = text.strip_prefix(['(', '（']);
-    match inner.and_then(|inner| inner.strip_suffix([')', '）'])) {
+    match text.strip_circumfix(['(', '（'], [')', '）']) {
         // A pair such as "(7,1)" keeps its parentheses.
         Some(inner) if !inner.starts_with(|c: char| c.is_ascii_digit()) => inner,
         _ => text,

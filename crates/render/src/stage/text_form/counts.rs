@@ -109,9 +109,7 @@ impl Writer<'_> {
         let threshold = row.threshold.iter().map(|(_, label)| label);
         let parts = row.votes.iter().chain(threshold).cloned().chain(groups);
         let join = |first, second| msg!("stage.summary.list", first = first, second = second);
-        parts
-            .reduce(join)
-            .map_or_else(String::new, |it| self.statement(&it))
+        parts.reduce(join).map_or_default(|it| self.statement(&it))
     }
 
     fn band(&self, [name, deed]: Caption, nodes: NodeSet) -> String {

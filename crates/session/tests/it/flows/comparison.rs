@@ -1,5 +1,7 @@
 //! Which pane of a comparison a command applies to.
 
+use std::assert_matches;
+
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_protocol_api::host::NodeStatus;
@@ -279,6 +281,6 @@ fn reload_keeps_a_selected_message_of_the_second_pane() {
     });
     user.dispatch(Intent::NextMessage { backwards: true });
     let selection = user.session.active_run().selection();
-    assert!(matches!(selection, Selection::Message(_)));
+    assert_matches!(selection, Selection::Message(_));
     assert_eq!(user.reload().session.active_run().selection(), selection);
 }

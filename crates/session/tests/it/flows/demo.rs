@@ -1,6 +1,8 @@
 //! Tests of the partition demo: choose a cluster size, write, partition the network, write on both
 //! sides, and heal.
 
+use std::assert_matches;
+
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, Response};
@@ -229,13 +231,12 @@ fn run_demo(protocol: &'static str, leader_side: Side, write_order: [Side; 2]) {
         "has lost its place",
         "No node has stored",
     ];
-    assert!(
-        matches!(lines[..], [first, second]
+    assert_matches!(lines[..], [first, second]
             if first.contains(&format!("x = {committed} got 4 of 7"))
                 && second.contains(&format!("x = {blocked}"))
                 && reasons.iter().any(|reason| second.contains(reason))
                 // Too few nodes hold a write up, but do not end it.
-                && second.contains("will never take effect") != second.contains("only 3")),
+                && second.contains("will never take effect") != second.contains("only 3"),
         "{status}: {}",
         presenter.context()
     );

@@ -1,5 +1,7 @@
 //! Opening, resizing and resetting sandboxes, and their direct controls.
 
+use std::assert_matches;
+
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::key;
 use quorate_core::op::{Command, Key, Response};
@@ -95,8 +97,9 @@ fn every_sandbox_is_ready_and_accepts_a_write_at_two_sizes() {
             user.dispatch(intent);
             assert_ready(&user, protocol);
             let response = await_response(&mut user, Intent::Write(CLIENT_A));
-            assert!(
-                matches!(response, Some(Response::Done { .. })),
+            assert_matches!(
+                response,
+                Some(Response::Done { .. }),
                 "{protocol}: {response:?}"
             );
         }

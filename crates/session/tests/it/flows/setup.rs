@@ -40,7 +40,7 @@ pub(super) fn schedule(user: &TestUser) -> Vec<TimedAction> {
 /// Returns the text of the notice on screen, which is empty if there is none.
 pub(super) fn notice(user: &TestUser) -> String {
     let toast = user.session.toasts().latest();
-    toast.map_or_else(String::new, |toast| render(&toast.text, Lang::En))
+    toast.map_or_default(|toast| render(&toast.text, Lang::En))
 }
 
 fn setup(user: &TestUser) -> Rc<Scenario> {

@@ -64,7 +64,7 @@ fn parse_json(bytes: &[u8]) -> Result<Value, LocalizedMsg> {
     }
     let text = std::str::from_utf8(bytes).map_err(|_| msg!("file.not_text"))?;
     // Some editors prepend a byte order mark.
-    let text = text.strip_prefix('\u{feff}').unwrap_or(text);
+    let text = text.trim_prefix('\u{feff}');
     json::parse(text)
 }
 

@@ -46,12 +46,12 @@ impl<'a> ChartBuilder<'a> {
             is_at_rest: self.content.is_none(),
             request: self.request().map(|request| self.request_edges(request)),
             collector: self.collector(),
-            broadcast: self.vote().map_or_else(Vec::new, |(shown, traffic)| {
+            broadcast: self.vote().map_or_default(|(shown, traffic)| {
                 text::broadcast(shown, traffic, self.cluster.has_read_quorums)
             }),
             answers: self
                 .vote()
-                .map_or_else(Vec::new, |(_, traffic)| traffic.answers.clone()),
+                .map_or_default(|(_, traffic)| traffic.answers.clone()),
             voters: self
                 .nodes
                 .iter()

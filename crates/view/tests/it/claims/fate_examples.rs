@@ -1,5 +1,7 @@
 //! The fates of writes in situations that define them.
 
+use std::assert_matches;
+
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, Response};
 use quorate_run::WriteFate::{self, Committed, Discarded, Lost, Pending};
@@ -156,7 +158,7 @@ fn write_without_a_majority_outlives_its_client() {
         write(&mut run, 0, node, 1);
         assert_eq!(fates_after(&mut run, 20_000), [Pending], "{protocol}");
         let answer = run.requests().find_map(|request| request.answered);
-        assert!(matches!(answer, Some((_, Response::Indeterminate))));
+        assert_matches!(answer, Some((_, Response::Indeterminate)));
     }
 }
 
