@@ -210,7 +210,7 @@ impl<'a> RenderedStage<'a> {
         marks
     }
 
-    /// The lines of a node's text lie within its outline, and clear of each other.
+    /// The lines of a node's text lie within its outline or, if it has crashed, beneath it, and clear of each other.
     fn check_node_text(&self, problems: &mut Vec<String>) {
         for (node, disc) in self.discs() {
             let groups = self.groups.iter().filter(|group| {
@@ -227,7 +227,20 @@ impl<'a> RenderedStage<'a> {
                     Some(size) => polygon_contains(&size.corners(disc.center, 0.0), end),
                     None => end.distance(disc.center) <= disc.r,
                 };
-                if !is_inside {
+                // A crashed node shrinks, and has its words in the lower part of its place.
+                let width = self
+                    .layout
+                    .diamond(node)
+                    .map_or(2.0 * disc.r, |size| size.width);
+                let height = self
+                    .layout
+                    .diamond(node)
+                    .map_or(2.0 * disc.r, |size| size.height);
+                let is_beneath = self.cluster.nodes[node.index()].status == NodeStatus::Down
+                    && rect.center().y > disc.center.y
+                    && Rect::from_center(disc.center, width + 6.0, height + 14.0)
+                        .contains_rect(*rect);
+                if !is_inside && !is_beneath {
                     problems.push(format!("“{text}” leaves {node:?}"));
                 }
                 if lines[index + 1..]
@@ -374,8 +387,9 @@ impl<'a> RenderedStage<'a> {
             let mut own = self.tallies().filter(|tally| tally.yes.contains(id));
             let load = self.cluster.load.as_ref();
             let is_justified = match paint.fill {
-                ColorToken::Panel | ColorToken::Background => true,
-                _ if node.status == NodeStatus::Down => false,
+                ColorToken::Background => true,
+                fill if node.status == NodeStatus::Down => fill == ColorToken::Border,
+                ColorToken::Panel => true,
                 ColorToken::SuccessSoft | ColorToken::RivalSoft
                     if node.labels.learned.is_some() =>
                 {

@@ -127,7 +127,10 @@ fn text_problems(group: &ShapeGroup) -> Vec<String> {
             texts.first().map(|(text, _)| text)
         ));
     }
-    for outline in outlines(group).filter(|_| is_box || is_node) {
+    // A crashed node may hold only its cross, and have its name beneath it.
+    let has_cross = |shape: &Shape| matches!(shape, Shape::Path(Outline::Lines(_), _));
+    let is_crossed_out = is_node && group.shapes.iter().any(has_cross) && !texts.is_empty();
+    for outline in outlines(group).filter(|_| is_box || is_node && !is_crossed_out) {
         if !texts
             .iter()
             .any(|(_, bounds)| overlap(&outline, &corners(*bounds)))

@@ -18,7 +18,8 @@ const AXE_OPTIONS = {
 function isEndpointWithItsName(element) {
   if (!element.matches("[data-endpoint]")) return false;
   const firstClause = (text) => text.split(/[,:，：]/)[0].trim();
-  const drawn = firstClause(element.querySelector("text").textContent);
+  // A crashed node has its status in the line of its name.
+  const drawn = firstClause(element.querySelector("text").textContent).replace(/ (is down|已宕机|磁盘损坏)$/, "");
   return ` ${firstClause(element.ariaLabel)}`.endsWith(` ${drawn}`);
 }
 

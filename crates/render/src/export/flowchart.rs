@@ -139,7 +139,7 @@ impl Graph<'_> {
             .node
             .map(|node| self.cluster.nodes[node.index()].status);
         let fill = match status {
-            Some(NodeStatus::Down) => Fill::Hatched,
+            Some(NodeStatus::Down) => Fill::Down,
             _ if collector.is_vacant => Fill::Empty,
             _ => COLLECTOR_FILL,
         };
@@ -326,12 +326,11 @@ impl Graph<'_> {
     }
 }
 
-/// Returns the name and the style of a fill's class. Mermaid cannot hatch a box, so a crashed node
-/// has a dashed border.
+/// Returns the name and the style of a fill's class.
 fn class(fill: Fill) -> (&'static str, String) {
     let name = match fill {
         Fill::Empty => "plain",
-        Fill::Hatched => "down",
+        Fill::Down => "down",
         Fill::Absent => "absent",
         Fill::Solid(ColorToken::Success) => "decided",
         Fill::Solid(ColorToken::Danger) => "conflict",
@@ -348,7 +347,7 @@ fn class(fill: Fill) -> (&'static str, String) {
     let paint = fill.paint(ColorToken::Inactive, 1.0);
     let [area, border, ink] =
         [paint.fill, paint.stroke, fill.ink()].map(|color| color.hex(Theme::Light));
-    let dashes = if fill == Fill::Hatched {
+    let dashes = if fill == Fill::Down {
         ",stroke-dasharray:4"
     } else {
         ""

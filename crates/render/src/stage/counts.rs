@@ -88,8 +88,8 @@ pub(super) fn seat_mark(name: String, state: SeatState, hue: Hue, is_reserved: b
         SeatState::Late => (Fill::Absent, None, true),
         SeatState::Refused => (Fill::Pale(ColorToken::Danger), Some(SeatSign::Strike), true),
         SeatState::Empty => (Fill::Empty, None, false),
-        SeatState::Down => (Fill::Hatched, None, false),
-        SeatState::CutOff => (Fill::Empty, Some(SeatSign::Crack), false),
+        SeatState::Down => (Fill::Down, Some(SeatSign::Cross), false),
+        SeatState::CutOff => (Fill::Empty, Some(SeatSign::Cut), false),
         SeatState::Absent => (Fill::Pale(ColorToken::Inactive), None, false),
     };
     let name = if has_voted || is_reserved {

@@ -33,6 +33,7 @@ impl NodePainter<'_> {
             number,
             role,
             has_tag_place,
+            down_label: self.down_label(node),
             notes: Vec::from_iter(status(node).map(|it| self.note(&[it]))),
             ..NodeText::default()
         };
@@ -62,6 +63,24 @@ impl NodePainter<'_> {
         text
     }
 
+    /// Returns the words beneath a crashed node, or none if they would lie across the next row of the logs.
+    fn down_label(&self, node: &NodeDetail) -> Vec<String> {
+        if node.status != NodeStatus::Down || self.layout.log_grid.is_some() {
+            return Vec::new();
+        }
+        let full = if node.disk_lost {
+            msg!("stage.node_disk_lost", node = node.id)
+        } else {
+            msg!("stage.node_down", node = node.id)
+        };
+        let short = msg!(
+            "stage.node_status",
+            node = node.id,
+            status = down_label(node)
+        );
+        self.note(&[full, short]).wordings
+    }
+
     /// Adds the headline, and the notes that follow the node's status.
     fn add_state(&self, text: &mut NodeText, node: &NodeDetail, look: &NodeLook) {
         if let Some(load) = self.load(node) {
@@ -89,8 +108,11 @@ impl NodePainter<'_> {
         let has_log_beside = self.layout.log_grid.is_some();
         let has_election = (self.counts.iter()).any(|it| it.attempt.tally.subject.is_election());
         let undecided = labels.write.as_ref().and_then(UnappliedWrite::label);
-        let is_term_first =
-            has_election && !matches!(look.fill, NodeFill::Undecided | NodeFill::UndecidedRival);
+        let is_term_first = has_election
+            && !matches!(
+                look.fill,
+                NodeFill::Undecided | NodeFill::UndecidedRival | NodeFill::Down
+            );
         let vote = self.cluster.shows(Layer::Votes).then_some(&labels.vote);
         let mut remarks = [Some(&look.remark), vote].into_iter().flatten();
         let remark = remarks.find(|remark| !remark.is_empty());

@@ -71,7 +71,11 @@ fn svg_is_well_formed_and_shows_every_node() {
                     labels
                         .iter()
                         .flat_map(|label| label.split(['·', ':']).next())
-                        .any(|name| name.trim_end().ends_with(&node.to_string())),
+                        .map(|name| name
+                            .trim_end()
+                            .trim_suffix(" is down")
+                            .trim_suffix(" 已宕机"))
+                        .any(|name| name.ends_with(&node.to_string())),
                     "node {node}: {labels:?}"
                 );
             }

@@ -98,8 +98,8 @@ impl DrawnStage<'_> {
             if node.status == NodeStatus::Down && node.standing.is_member() {
                 let body = self.group(owner, GroupKind::Body);
                 let mut shapes = body.iter().flat_map(|body| &body.shapes);
-                let is_hatched = shapes.any(|it| matches!(it, Shape::Path(Outline::Lines(_), _)));
-                require(is_hatched, format!("the hatching of {id}"));
+                let has_cross = shapes.any(|it| matches!(it, Shape::Path(Outline::Lines(_), _)));
+                require(has_cross, format!("the cross of {id}"));
             }
             let is_leader = node.view.kind == RoleKind::Leader;
             let badge = match node.status {

@@ -6,8 +6,9 @@ use quorate_view::stage::NodeDetail;
 
 use super::{BORDER_WIDTH, CORNER_RADIUS, ChartPainter, text};
 use crate::geometry::outline::Outline;
+use crate::geometry::{Rect, point};
 use crate::picture::{ColorToken, Paint};
-use crate::stage::marks::{Fill, HATCH_PAINT, centered_text, hatch_rect};
+use crate::stage::marks::{Fill, centered_text, down_cross};
 use crate::stage::{GroupKind, GroupOwner, ShapeGroup};
 use crate::text_metrics::text_width;
 
@@ -18,6 +19,8 @@ const TITLE_SIZE: f64 = 18.0;
 const LINE_PADDING: f64 = 20.0;
 /// The sizes of the title and the second line, if there is one.
 const TWO_LINE_SIZES: [f64; 2] = [16.0, 13.5];
+/// The room for the cross of a crashed collector.
+const CROSS_WIDTH: f64 = 30.0;
 /// The dashed outline of the box while there is no collector.
 const VACANT_PAINT: Paint = Paint::fill(ColorToken::Panel)
     .with_stroke(ColorToken::Inactive, 1.6)
@@ -29,11 +32,7 @@ impl ChartPainter<'_> {
         let bounds = self.places.collector;
         let node = collector.node.map(|node| &self.cluster.nodes[node.index()]);
         let is_down = node.is_some_and(|node| node.status == NodeStatus::Down);
-        let fill = if is_down {
-            Fill::Hatched
-        } else {
-            COLLECTOR_FILL
-        };
+        let fill = if is_down { Fill::Down } else { COLLECTOR_FILL };
         let paint = fill.paint(ColorToken::Inactive, BORDER_WIDTH);
         let (paint, ink) = if collector.is_vacant {
             (VACANT_PAINT, ColorToken::Muted)
@@ -45,11 +44,19 @@ impl ChartPainter<'_> {
         };
         let mut group = ShapeGroup::new(GroupOwner::Stage, GroupKind::Collector)
             .with_shape(Outline::Rect(bounds, CORNER_RADIUS), paint);
-        if is_down {
-            let lines = hatch_rect(bounds.inflate(-3.0)).collect();
-            group.draw(Outline::Lines(lines), HATCH_PAINT);
-        }
-        if let Some(line) = self.title_with_detail() {
+        // The words keep clear of the cross.
+        let bounds = if is_down {
+            let center = point(bounds.x + CROSS_WIDTH / 2.0 + 2.0, bounds.center().y);
+            group.shapes.push(down_cross(center, CROSS_WIDTH / 4.0));
+            Rect {
+                x: bounds.x + CROSS_WIDTH,
+                w: bounds.w - CROSS_WIDTH,
+                ..bounds
+            }
+        } else {
+            bounds
+        };
+        if let Some(line) = self.title_with_detail(bounds.w) {
             let line = centered_text(bounds.center(), &line, TITLE_SIZE, ink);
             group.shapes.push(line);
             return group;
@@ -68,11 +75,11 @@ impl ChartPainter<'_> {
     }
 
     /// Returns the title followed by the detail, if one line has room for both in full.
-    fn title_with_detail(&self) -> Option<String> {
+    fn title_with_detail(&self, width: f64) -> Option<String> {
         let collector = &self.chart.collector;
         let detail = render(collector.detail.first()?, self.lang);
         let title = render_capitalized(collector.title.first()?, self.lang);
         let line = format!("{title} · {detail}");
-        (text_width(&line, TITLE_SIZE) + LINE_PADDING <= self.places.collector.w).then_some(line)
+        (text_width(&line, TITLE_SIZE) + LINE_PADDING <= width).then_some(line)
     }
 }

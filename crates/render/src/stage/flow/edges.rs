@@ -116,7 +116,12 @@ impl ChartPainter<'_> {
         let vote_edge = self.layout.vote_edge(self.places, voter.node);
         let [inbound, outbound] = self.faults(Some(voter.node.into()));
         let is_cut = |fault: Option<&LinkFault>| fault.is_some_and(|fault| fault.cut);
+        let is_down = self.cluster.nodes[voter.node.index()].status == NodeStatus::Down;
         match voter.ask {
+            // The node's own cross says why nothing arrives.
+            Some(ask) if is_down && ask != Transit::Delivered && !is_cut(outbound) => {
+                edges.add(ask_edge, Stroke::Moot, "");
+            }
             _ if self.chart.collector.node == Some(voter.node) => {
                 edges.add(ask_edge, Stroke::SameNode, "");
             }
@@ -124,7 +129,6 @@ impl ChartPainter<'_> {
             None if is_cut(outbound) || is_cut(inbound) => edges.cut(ask_edge, 0.5),
             None => {}
         }
-        let is_down = self.cluster.nodes[voter.node.index()].status == NodeStatus::Down;
         match voter.vote {
             // A vote stays counted if its link is cut afterward.
             Some(vote) if let Some(stroke) = self.vote_stroke(vote) => {

@@ -3,11 +3,12 @@
 use std::iter::repeat_n;
 use std::slice::from_ref;
 
-use super::{Fill, HATCH_PAINT, centered_text, hatch_circle, hatch_rect, styled_text};
+use super::{Fill, centered_text, cross_paint, styled_text};
 use crate::geometry::outline::Outline;
 use crate::geometry::{Point, Rect, point};
 use crate::layout::count::{CountAreas, SeatPlaces};
 use crate::picture::{Anchor, ColorToken, Paint, Shape, TextStyle};
+use crate::stage::messages::markers::cross;
 use crate::text_metrics::{MIN_FONT_SIZE, first_fitting, text_width};
 
 const HEADING_SIZE: f64 = 16.0;
@@ -23,6 +24,8 @@ const LABEL_GAP_SHARE: f64 = 0.07;
 const MAX_LABEL_GAP: f64 = 11.0;
 /// The width of the halo that keeps the words legible above a link.
 const HALO: f64 = 4.0;
+/// Half the width of a cross, relative to the width of its seat.
+const CROSS_ARM: f64 = 0.2;
 
 /// The place of one voter in a count.
 #[derive(Clone, PartialEq, Debug)]
@@ -39,8 +42,10 @@ pub struct SeatMark {
 pub enum SeatSign {
     /// The voter has said no.
     Strike,
-    /// The voter is cut off from the collector.
-    Crack,
+    /// The link between the voter and the collector is cut. The sign is that of the link, two slashes.
+    Cut,
+    /// The voter has crashed.
+    Cross,
 }
 
 /// The seats that count toward one threshold.
@@ -228,7 +233,6 @@ pub(in crate::stage) fn seat_shapes(row: &SeatRowMark, places: SeatPlaces) -> Ve
     let seats = row.seats.iter();
     let seats = seats.flat_map(|seat| repeat_n(seat, seat.weight.into()));
     let mut outlines: Vec<(Paint, String)> = Vec::new();
-    let mut hatch = Vec::new();
     let mut signs = Vec::new();
     let mut names = Vec::new();
     for (index, seat) in seats.enumerate() {
@@ -239,7 +243,10 @@ pub(in crate::stage) fn seat_shapes(row: &SeatRowMark, places: SeatPlaces) -> Ve
             Fill::Absent if places.is_bar() => Fill::Pale(ColorToken::Inactive),
             fill => fill,
         };
-        let paint = fill.paint(ColorToken::Inactive, (0.2 * r).min(1.4));
+        let mut paint = fill.paint(ColorToken::Inactive, (0.2 * r).min(1.4));
+        if places.is_bar() {
+            paint = paint.dashed(&[]);
+        }
         let path = if places.is_bar() {
             Outline::Rect(place, 0.0).svg_path()
         } else {
@@ -249,14 +256,9 @@ pub(in crate::stage) fn seat_shapes(row: &SeatRowMark, places: SeatPlaces) -> Ve
             Some((_, paths)) => paths.push_str(&path),
             None => outlines.push((paint, path)),
         }
-        match seat.fill {
-            Fill::Hatched if places.is_bar() => hatch.extend(hatch_rect(place)),
-            Fill::Hatched => hatch.extend(hatch_circle(center, r)),
-            _ => {}
-        }
         signs.extend(seat.sign.into_iter().flat_map(|sign| sign.lines(place)));
-        let name = (!seat.name.is_empty() && seat.sign != Some(SeatSign::Crack))
-            .then(|| seat.name.clone());
+        let is_covered = matches!(seat.sign, Some(SeatSign::Cut | SeatSign::Cross));
+        let name = (!seat.name.is_empty() && !is_covered).then(|| seat.name.clone());
         let size = (1.2 * r).max(MIN_FONT_SIZE);
         let name = first_fitting(name, size, 1.7 * r).filter(|_| !places.is_bar());
         names.extend(name.map(|(name, size)| centered_text(center, &name, size, seat.fill.ink())));
@@ -265,12 +267,9 @@ pub(in crate::stage) fn seat_shapes(row: &SeatRowMark, places: SeatPlaces) -> Ve
     let mut shapes: Vec<Shape> = outlines
         .map(|(paint, path)| Shape::Path(Outline::Path(path), paint))
         .collect();
-    let sign_width = if places.is_bar() { 1.2 } else { 2.0 };
-    let sign_paint = Paint::line(ColorToken::Danger, sign_width).round_caps();
-    for (lines, paint) in [(hatch, HATCH_PAINT), (signs, sign_paint)] {
-        if !lines.is_empty() {
-            shapes.push(Shape::Path(Outline::Lines(lines), paint));
-        }
+    if !signs.is_empty() {
+        let paint = cross_paint(CROSS_ARM * places.seat(0).w);
+        shapes.push(Shape::Path(Outline::Lines(signs), paint));
     }
     shapes.extend(names);
     if let Some((votes, _)) = row.threshold {
@@ -284,11 +283,14 @@ pub(in crate::stage) fn seat_shapes(row: &SeatRowMark, places: SeatPlaces) -> Ve
 impl SeatSign {
     fn lines(self, seat: Rect) -> Vec<(Point, Point)> {
         let at = |(x, y): (f64, f64)| seat.center() + point(x * seat.w, y * seat.h);
-        let corners: &[(f64, f64)] = match self {
-            SeatSign::Strike => &[(-0.34, 0.34), (0.34, -0.34)],
-            SeatSign::Crack => &[(0.12, -0.34), (-0.14, -0.1), (0.14, 0.1), (-0.12, 0.34)],
-        };
-        let sides = corners.windows(2);
-        sides.map(|side| (at(side[0]), at(side[1]))).collect()
+        match self {
+            SeatSign::Strike => vec![(at((-0.34, 0.34)), at((0.34, -0.34)))],
+            SeatSign::Cut => [-0.12, 0.12]
+                .map(|x| (at((x - 0.11, 0.26)), at((x + 0.11, -0.26))))
+                .to_vec(),
+            // The cell of a bar is much higher than wide, so its cross takes the whole width.
+            SeatSign::Cross if seat.h > seat.w => cross(seat.center(), 0.4 * seat.w).to_vec(),
+            SeatSign::Cross => cross(seat.center(), CROSS_ARM * seat.w).to_vec(),
+        }
     }
 }

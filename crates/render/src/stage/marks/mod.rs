@@ -5,20 +5,19 @@
 //! promise. Plum is the rival of any of these, and red is a refusal, a failure, a warning or a Byzantine node.
 
 mod count;
+mod down;
 mod node;
 
 use quorate_view::stage::NodeFill;
 use quorate_view::stage::count::Hue;
 
-use crate::geometry::{Point, Rect, point};
+use crate::geometry::{Point, point};
 use crate::picture::{Anchor, ColorToken, Paint, Shape, TextStyle};
 pub(super) use count::seat_shapes;
 pub use count::{CountMark, SeatMark, SeatRowMark, SeatSign};
+pub(super) use down::{cross_paint, down_cross};
 pub(super) use node::strike_through;
 pub use node::{NodeForm, NodeMark, NodeShapes, NodeText, Note};
-
-const HATCH_SPACING: f64 = 7.0;
-pub(super) const HATCH_PAINT: Paint = Paint::line(ColorToken::Inactive, 1.6).with_opacity(0.45);
 
 /// The fill of a node, a seat or a message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -29,8 +28,8 @@ pub enum Fill {
     Solid(ColorToken),
     /// An empty inside, with a heavy border in this color.
     Outlined(ColorToken),
-    /// A crashed node, or its seat.
-    Hatched,
+    /// Gray with a dashed outline, for a crashed node, its seat and its box. Each also gets a cross.
+    Down,
     /// A dashed outline, for what is not a member or does not count.
     Absent,
 }
@@ -50,9 +49,10 @@ impl Fill {
             Fill::Absent => Paint::fill(ColorToken::Background)
                 .with_stroke(ColorToken::Inactive, 1.6)
                 .dashed(&[3.0, 3.0]),
-            Fill::Empty | Fill::Hatched => {
-                Paint::fill(ColorToken::Panel).with_stroke(border, border_width)
-            }
+            Fill::Down => Paint::fill(ColorToken::Border)
+                .with_stroke(ColorToken::Inactive, border_width)
+                .dashed(&[5.0, 4.0]),
+            Fill::Empty => Paint::fill(ColorToken::Panel).with_stroke(border, border_width),
             Fill::Pale(color) => Paint::fill(pale(color)).with_stroke(color, border_width),
             Fill::Solid(color) => Paint::fill(color).with_stroke(color, border_width),
             Fill::Outlined(color) => {
@@ -64,9 +64,7 @@ impl Fill {
     /// Returns the color of text on this fill.
     pub(crate) fn ink(self) -> ColorToken {
         match self {
-            Fill::Empty | Fill::Pale(_) | Fill::Outlined(_) | Fill::Hatched => {
-                ColorToken::Foreground
-            }
+            Fill::Empty | Fill::Pale(_) | Fill::Outlined(_) | Fill::Down => ColorToken::Foreground,
             Fill::Solid(_) => ColorToken::Background,
             Fill::Absent => ColorToken::Muted,
         }
@@ -76,7 +74,7 @@ impl Fill {
     pub(crate) fn color(self) -> ColorToken {
         match self {
             Fill::Pale(color) | Fill::Solid(color) | Fill::Outlined(color) => color,
-            Fill::Empty | Fill::Hatched | Fill::Absent => ColorToken::Inactive,
+            Fill::Empty | Fill::Down | Fill::Absent => ColorToken::Inactive,
         }
     }
 }
@@ -96,7 +94,7 @@ impl From<NodeFill> for Fill {
     fn from(fill: NodeFill) -> Fill {
         match fill {
             NodeFill::Absent => Fill::Absent,
-            NodeFill::Down => Fill::Hatched,
+            NodeFill::Down => Fill::Down,
             NodeFill::Saturated => Fill::Pale(ColorToken::Danger),
             NodeFill::Equivocator => Fill::Solid(ColorToken::Danger),
             NodeFill::Counted(hue) => Fill::counted(hue),
@@ -133,27 +131,4 @@ pub(super) fn styled_text(center: Point, text: &str, style: TextStyle) -> Shape 
         text: text.to_owned(),
         style,
     }
-}
-
-fn hatch_circle(center: Point, r: f64) -> impl Iterator<Item = (Point, Point)> {
-    let direction = point(1.0, -1.0).normalize();
-    let max_index = (r / HATCH_SPACING) as i32;
-    (-max_index..=max_index).map(move |index| {
-        let offset = f64::from(index) * HATCH_SPACING;
-        let half_chord = direction * (r * r - offset * offset).sqrt();
-        let center = center + direction.perp() * offset;
-        (center - half_chord, center + half_chord)
-    })
-}
-
-/// Returns diagonal lines that continue from one rectangle into its neighbors.
-pub(super) fn hatch_rect(rect: Rect) -> impl Iterator<Item = (Point, Point)> {
-    let first = ((rect.x + rect.y) / HATCH_SPACING).ceil() as i32;
-    let last = ((rect.right() + rect.bottom()) / HATCH_SPACING) as i32;
-    (first..=last).map(move |index| {
-        let sum = f64::from(index) * HATCH_SPACING;
-        let left = rect.x.max(sum - rect.bottom());
-        let right = rect.right().min(sum - rect.y);
-        (point(left, sum - left), point(right, sum - right))
-    })
 }

@@ -2,7 +2,7 @@
 
 use std::f64::consts::{FRAC_PI_2, TAU};
 
-use super::{Fill, HATCH_PAINT, HATCH_SPACING, hatch_circle, styled_text};
+use super::{Fill, down_cross, styled_text};
 use crate::geometry::outline::{CircularArc, Outline};
 use crate::geometry::{Point, Rect, point};
 use crate::layout::flow::DiamondSize;
@@ -25,10 +25,7 @@ const NUMBER_SIZE: (f64, f64) = (0.55, 23.0);
 const LINE_SPACING: f64 = 1.1;
 const MAX_NOTES: usize = 2;
 /// The space between the ends of a line of text and the rim, for both ends together.
-const RIM_CLEARANCE: f64 = 3.0;
-/// The width of the halo that keeps text legible on hatching.
-const HATCH_HALO: f64 = 5.0;
-const HATCH_OPACITY: f64 = 0.3;
+pub(super) const RIM_CLEARANCE: f64 = 3.0;
 /// The farthest that the text in a diamond moves up.
 const MAX_LIFT: f64 = 6.0;
 
@@ -68,6 +65,8 @@ pub struct NodeText {
     /// The node's number, which is the only text of a very small node.
     pub number: String,
     pub name: Vec<String>,
+    /// The words beneath a crashed node, such as "Node 4 is down". They replace its name and its first note.
+    pub down_label: Vec<String>,
     /// The node's role. It is drawn outside the node if `has_tag_place` is set, and otherwise
     /// as the first note.
     pub role: Vec<String>,
@@ -116,7 +115,7 @@ impl From<Vec<String>> for Note {
 }
 
 impl NodeForm {
-    fn half_height(self) -> f64 {
+    pub(super) fn half_height(self) -> f64 {
         match self {
             NodeForm::Circle(r) | NodeForm::Square(r) | NodeForm::Hexagon(r) => r,
             NodeForm::Diamond(size) => (size.height / 2.0).min(size.width / 2.15),
@@ -124,13 +123,26 @@ impl NodeForm {
     }
 
     /// Returns the width of the node at `offset` above or below its center.
-    fn chord(self, offset: f64) -> f64 {
+    pub(super) fn chord(self, offset: f64) -> f64 {
         let round = |r: f64| 2.0 * (r * r - offset * offset).max(0.0).sqrt();
         match self {
             // Unlike a diamond's, a round rim curves toward the corners of the text.
             NodeForm::Circle(r) => round(r - 1.5),
             NodeForm::Square(r) | NodeForm::Hexagon(r) => round(0.9 * r),
             NodeForm::Diamond(size) => size.width * (1.0 - 2.0 * offset / size.height),
+        }
+    }
+
+    pub(super) fn scaled(self, scale: f64) -> NodeForm {
+        match self {
+            NodeForm::Circle(r) => NodeForm::Circle(scale * r),
+            NodeForm::Square(r) => NodeForm::Square(scale * r),
+            NodeForm::Hexagon(r) => NodeForm::Hexagon(scale * r),
+            NodeForm::Diamond(size) => NodeForm::Diamond(DiamondSize {
+                width: scale * size.width,
+                height: scale * size.height,
+                ..size
+            }),
         }
     }
 
@@ -145,22 +157,6 @@ impl NodeForm {
                 Outline::Polygon((0..6).map(corner).collect())
             }
             NodeForm::Diamond(size) => Outline::Polygon(size.corners(center, 0.0).to_vec()),
-        }
-    }
-
-    fn hatching(self, center: Point) -> Vec<(Point, Point)> {
-        match self {
-            NodeForm::Circle(r) => hatch_circle(center, r - 1.0).collect(),
-            NodeForm::Square(r) | NodeForm::Hexagon(r) => hatch_circle(center, 0.87 * r).collect(),
-            NodeForm::Diamond(size) => {
-                let [top, right, bottom, left] = size.corners(center, 0.0);
-                let count = (top.distance(right) / HATCH_SPACING).ceil() as u32;
-                let line = |index: u32| {
-                    let t = f64::from(index) / f64::from(count);
-                    (left.lerp(bottom, t), top.lerp(right, t))
-                };
-                (1..count).map(line).collect()
-            }
         }
     }
 }
@@ -197,6 +193,9 @@ impl NodeMark {
 
     /// Draws the node with as much of its text inside as fits.
     pub fn draw(&self) -> NodeShapes {
+        if self.fill == Fill::Down {
+            return self.draw_down();
+        }
         let text = &self.text;
         let note =
             |wordings: &[String]| (!wordings.is_empty()).then(|| Note::from(wordings.to_vec()));
@@ -242,6 +241,12 @@ impl NodeMark {
     /// `detail` follows the number if it fits.
     pub fn draw_above_marks(&self, detail: Option<&String>) -> Vec<Shape> {
         let (r, number) = (self.form.half_height(), &self.text.number);
+        if self.fill == Fill::Down {
+            let [left, right] = [-0.26, 0.26].map(|x| self.center + point(x * r, -0.36 * r));
+            let mut shapes = self.body(down_cross(right, 0.18 * r));
+            shapes.push(styled_text(left, number, self.style(0.55 * r).bold()));
+            return shapes;
+        }
         let detailed = detail.map(|detail| format!("{number}: {detail}"));
         let (text, size) = first_fitting(detailed, 0.4 * r, self.form.chord(0.5 * r))
             .unwrap_or_else(|| (number.clone(), 0.55 * r));
@@ -327,20 +332,18 @@ impl NodeMark {
         lift.min(0.06 * size.height).clamp(0.0, MAX_LIFT)
     }
 
-    fn large_number(&self) -> Shape {
+    pub(super) fn large_number(&self) -> Shape {
         let (r, number) = (self.form.half_height(), &self.text.number);
         let fitting = 0.78 * self.form.chord(0.0) / text_width(number, 1.0);
         let size = (0.95 * r).min(8.0 + 0.5 * r).min(fitting);
         styled_text(self.center, number, self.style(size).bold())
     }
 
-    fn style(&self, size: f64) -> TextStyle {
-        let has_halo = self.fill == Fill::Hatched && size >= MIN_FONT_SIZE;
-        let halo = if has_halo { HATCH_HALO } else { 0.0 };
-        TextStyle::new(size, Anchor::Middle, self.fill.ink()).halo(halo)
+    pub(super) fn style(&self, size: f64) -> TextStyle {
+        TextStyle::new(size, Anchor::Middle, self.fill.ink()).halo(0.0)
     }
 
-    fn body(&self, name: Shape) -> Vec<Shape> {
+    pub(super) fn body(&self, name: Shape) -> Vec<Shape> {
         let r = self.form.half_height();
         let max_width = match self.form {
             NodeForm::Diamond(_) => 1.9,
@@ -356,10 +359,6 @@ impl NodeMark {
             paint = paint.with_stroke(color, 1.5 * width);
         }
         let mut shapes = vec![Shape::Path(self.form.outline(self.center), paint)];
-        if self.fill == Fill::Hatched {
-            let lines = Outline::Lines(self.form.hatching(self.center));
-            shapes.push(Shape::Path(lines, HATCH_PAINT.with_opacity(HATCH_OPACITY)));
-        }
         let width = (0.14 * r).clamp(2.0, 6.0);
         let halves = self.split_rim.into_iter().flatten();
         for (color, from) in halves.zip([FRAC_PI_2, -FRAC_PI_2]) {
