@@ -91,7 +91,7 @@ async fn cut_tool_cuts_three_links_in_a_row_before_the_first_write(layout: Layou
     expect_none("tool-prompt").await;
     expect_link_faults(6).await;
     if layout == LayoutName::Chart {
-        find_text("stage", "cut: 1–3, 1–4, 1–5").await;
+        find_text("stage", "Node 1 reaches 2 of 5: no majority").await;
         find_text("stage .flow-collector", "Node 1").await;
     }
     click("write-A").await;

@@ -224,7 +224,9 @@ fn sides_with(cluster: &ClusterView, availability: SideAvailability) -> Vec<&Sid
     sides
         .filter_map(|(side, scene)| {
             let condition = scene.condition?;
-            let is_usable = !condition.running.is_empty() && !side.clients.is_empty();
+            let is_usable = !condition.running.is_empty()
+                && !side.clients.is_empty()
+                && condition.reach.is_none_or(|it| it.short().is_empty());
             (is_usable && condition.availability == availability).then_some(side)
         })
         .collect()

@@ -58,7 +58,7 @@ test("the collector's box kills its node, and a click on an edge cuts its link",
   const { x, y } = await centerOf(page.locator(".flow-collector"));
   await page.mouse.click(x, y);
   await expectNodeState(page, 1, "down");
-  await expect(page.locator(".flow-count")).toContainText("4 of 5 up");
+  await expect(page.locator(".flow-count")).toContainText("Node 2 reaches 4 of 5");
 });
 
 test("a line between two diamonds gives each side a chart", async ({ page }) => {

@@ -37,6 +37,8 @@ pub struct CountAreas {
     pub heading: Option<Rect>,
     body: Rect,
     is_wrapped: bool,
+    /// How far the seats are to the right of the center.
+    seat_offset: f64,
 }
 
 /// The parts below the heading, from top to bottom.
@@ -66,6 +68,7 @@ impl CountAreas {
             heading: Some(heading),
             body,
             is_wrapped: true,
+            seat_offset: 0.0,
         }
     }
 
@@ -76,12 +79,22 @@ impl CountAreas {
             heading: None,
             body,
             is_wrapped: body.w < seats + 2.0 * MIN_INLINE_MARGIN,
+            seat_offset: 0.0,
         }
     }
 
     /// Returns the width at which the seats of the `voters` and the words beside them have their full size.
     pub(crate) fn preferred_width(voters: usize) -> f64 {
         MAX_PITCH * voters.min(MAX_ROOMY_SEATS) as f64 + 2.0 * PREFERRED_MARGIN
+    }
+
+    /// Moves the seats to the right, unless they have a line of their own.
+    pub(crate) fn with_seats_shifted(self, offset: f64) -> CountAreas {
+        let seat_offset = if self.is_wrapped { 0.0 } else { offset };
+        CountAreas {
+            seat_offset,
+            ..self
+        }
     }
 
     pub(crate) fn body(self) -> Rect {
@@ -109,7 +122,10 @@ impl CountAreas {
     pub(crate) fn seats(self, index: usize, rows: usize, count: usize) -> SeatPlaces {
         let area = self.lines(rows).seats;
         let h = area.h / rows as f64;
-        let center = point(area.center().x, area.y + (index as f64 + 0.5) * h);
+        let center = point(
+            area.center().x + self.seat_offset,
+            area.y + (index as f64 + 0.5) * h,
+        );
         let w = area.w - 2.0 * self.margin(rows);
         SeatPlaces::new(Rect::from_center(center, w, h), count)
     }

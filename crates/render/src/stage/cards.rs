@@ -6,13 +6,14 @@ use quorate_core::msg;
 use quorate_core::op::Key;
 use quorate_view::stage::ClusterView;
 
-use super::counts::result_fill;
-use super::marks::{Fill, centered_text};
+use super::counts::{result_fill, seat_row};
+use super::marks::{Fill, centered_text, seat_shapes};
 use super::{GroupKind, GroupOwner, ShapeGroup, flow, keys, load};
 use crate::geometry::outline::Outline;
 use crate::geometry::{Rect, point};
 use crate::layout::StageLayout;
 use crate::layout::cards::Card;
+use crate::layout::count::SeatPlaces;
 use crate::picture::{ColorToken, Paint, Shape, wrap_lines};
 use crate::text_metrics::{MIN_FONT_SIZE, ellipsize, first_fitting};
 
@@ -20,6 +21,7 @@ const CORNER_RADIUS: f64 = 11.0;
 const LINE_HEIGHT: f64 = 27.0;
 const LINE_FONT_SIZE: f64 = 16.0;
 const VERDICT_FONT_SIZE: f64 = 22.0;
+const SEATS_HEIGHT: f64 = 36.0;
 const PADDING: f64 = 6.0;
 const REASON_LINE_HEIGHT: f64 = 20.0;
 
@@ -60,6 +62,21 @@ fn draw_condition(
     let title = render_capitalized(&title, lang);
     let (mut group, middle, footer) = card(GroupKind::Condition, bounds, &title, color);
     let band = band(middle, footer);
+    let band = match cluster
+        .seats_in_reach(side)
+        .filter(|_| band.h >= 2.0 * SEATS_HEIGHT)
+    {
+        Some(row) => {
+            let (area, rest) = band.split_top(SEATS_HEIGHT);
+            let votes = row.seats.iter().map(|seat| usize::from(seat.weight)).sum();
+            group.shapes.extend(seat_shapes(
+                &seat_row(row, lang),
+                SeatPlaces::new(area, votes),
+            ));
+            rest.split_top(PADDING).1
+        }
+        None => band,
+    };
     group.draw(Outline::Rect(band, PADDING), fill.paint(color, 1.0));
     let verdict = flow::text::line(
         &[verdict, condition.title()],

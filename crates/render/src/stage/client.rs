@@ -29,7 +29,7 @@ pub(crate) fn draw(client: &ClientDetail, layout: &StageLayout, lang: Lang) -> V
     let owner = GroupOwner::Endpoint(client.id.into());
     let mut body = ShapeGroup::new(owner, GroupKind::Body);
     body.shapes.push(card(bounds));
-    let result = client.outcome.result();
+    let result = client.result();
     let replies: Vec<String> = result.text.iter().map(|it| render(it, lang)).collect();
     let color = reply_color(result.tone);
     let letter = client.id.letter().to_string();

@@ -59,7 +59,7 @@ pub(crate) fn result_fill(tone: Tone, hue: Option<Hue>) -> Fill {
     }
 }
 
-fn seat_row(row: count::SeatRow, lang: Lang) -> SeatRowMark {
+pub(super) fn seat_row(row: count::SeatRow, lang: Lang) -> SeatRowMark {
     let seats = row.seats.iter().map(|seat| SeatMark {
         weight: seat.weight,
         ..seat_mark(
@@ -79,20 +79,21 @@ fn seat_row(row: count::SeatRow, lang: Lang) -> SeatRowMark {
     }
 }
 
-/// Returns the mark of one seat. It shows the voter's `name` once that has voted, or always if the seat
+/// Returns the mark of one seat. It shows the voter's `name` once that has voted or is in reach, or always if the seat
 /// `is_reserved` for it.
 pub(super) fn seat_mark(name: String, state: SeatState, hue: Hue, is_reserved: bool) -> SeatMark {
-    let (fill, sign, has_voted) = match state {
+    let (fill, sign, is_named) = match state {
         SeatState::Counted => (Fill::counted(hue), None, true),
         SeatState::Outdated => (Fill::Outlined(hue.into()), None, true),
         SeatState::Late => (Fill::Absent, None, true),
         SeatState::Refused => (Fill::Pale(ColorToken::Danger), Some(SeatSign::Strike), true),
         SeatState::Empty => (Fill::Empty, None, false),
+        SeatState::InReach => (Fill::Empty, None, true),
         SeatState::Down => (Fill::Down, Some(SeatSign::Cross), false),
         SeatState::CutOff => (Fill::Empty, Some(SeatSign::Cut), false),
         SeatState::Absent => (Fill::Pale(ColorToken::Inactive), None, false),
     };
-    let name = if has_voted || is_reserved {
+    let name = if is_named || is_reserved {
         name
     } else {
         String::new()

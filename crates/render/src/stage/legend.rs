@@ -214,6 +214,11 @@ fn seats() -> Vec<LegendEntry> {
             None,
         ),
         row(
+            key!("legend.seats.in_reach"),
+            &[SeatState::InReach; 2],
+            None,
+        ),
+        row(
             key!("legend.seats.absent"),
             &[SeatState::Down, SeatState::CutOff],
             None,

@@ -285,7 +285,7 @@ fn read_status(run: &Run, cluster: &ClusterView) -> Vec<Statement> {
     let status = status(run, cluster, &[]);
     let clauses = status.sentence(Reader::Audience, Lang::En).lines;
     let mut statements = Vec::new();
-    for (line, clause) in status.lines.iter().zip(clauses) {
+    for (line, clause) in status.lines_left_to_right().into_iter().zip(clauses) {
         let Some(Command::Write { value, .. }) = line.request().map(|request| request.command)
         else {
             continue;

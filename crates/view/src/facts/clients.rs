@@ -1,4 +1,4 @@
-//! What the scenario plans for each client.
+//! Which node each client uses, and whether the scenario has a part for it.
 
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_protocol_api::Protocol as _;
@@ -37,4 +37,12 @@ pub(crate) fn is_unused(run: &Run, id: ClientId) -> bool {
         _ => false,
     };
     is_prepared && !run.has_user_actions() && !run.schedule().iter().any(involves_client)
+}
+
+/// Returns the node that gets a client's next request, unless there is a leader. `chosen` is the node that the user
+/// has chosen for that request.
+pub(crate) fn next_contact(run: &Run, id: ClientId, chosen: Option<NodeId>) -> NodeId {
+    let world = &run.cursor().world;
+    let chosen = chosen.filter(|node| world.nodes_reachable_from(id).contains(*node));
+    chosen.unwrap_or_else(|| world.next_contact(id))
 }

@@ -4,6 +4,7 @@ pub(crate) mod clients;
 pub mod contents;
 pub(crate) mod delays;
 pub mod details;
+pub(crate) mod leaders;
 pub mod lies;
 pub(crate) mod messages;
 pub(crate) mod node;

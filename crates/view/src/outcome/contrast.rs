@@ -14,6 +14,8 @@ pub(crate) struct Contrast {
     /// The write on the other side, with the votes that it got.
     pub undecided: (Command, TallyView),
     pub ending: MinorityEnding,
+    /// Whether the stage shows the undecided write first.
+    pub is_minority_left: bool,
     /// Whether a quorum is a plain majority.
     pub needs_majority: bool,
 }
@@ -31,11 +33,18 @@ pub(crate) enum MinorityEnding {
 }
 
 impl Contrast {
-    /// Contrasts two writes. Returns `None` unless the partition is why the first has succeeded and the second
-    /// has not.
+    /// Contrasts the writes of two sides. Returns `None` unless the partition is why only one has succeeded.
     pub(crate) fn new(
+        left: (&RequestOutcome, Condition),
+        right: (&RequestOutcome, Condition),
+    ) -> Option<Contrast> {
+        Contrast::between(left, right, false).or_else(|| Contrast::between(right, left, true))
+    }
+
+    fn between(
         (first, majority): (&RequestOutcome, Condition),
         (second, minority): (&RequestOutcome, Condition),
+        is_minority_left: bool,
     ) -> Option<Contrast> {
         let RequestProgress::Committed(Commit::Quorum(quorum)) = &first.progress else {
             return None;
@@ -71,6 +80,7 @@ impl Contrast {
                 decided: (first.command, quorum.clone()),
                 undecided: (second.command, votes.clone()),
                 ending,
+                is_minority_left,
                 needs_majority: majority.needs_majority,
             },
         )

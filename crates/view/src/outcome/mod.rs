@@ -12,6 +12,7 @@
 //! | What do the votes that one node has counted amount to? | [`AttemptOutcome`] |
 //! | What has become of this node's vote? | [`VoterState`] |
 //! | Can this side of the network serve requests? | [`Condition`] |
+//! | Would the next request get past the cut links? | [`Reach`] |
 //! | Is this event an election, a decision or a discarded write? | `Milestone` |
 //! | What does this client know? | [`ClientOutcome`], from the [`Answer`] that it has got |
 //!
@@ -32,6 +33,7 @@ mod milestone;
 pub(crate) mod order;
 pub(crate) mod overlap;
 mod progress;
+mod reach;
 mod reason;
 mod remark;
 mod request;
@@ -56,6 +58,7 @@ pub(crate) use discarded_copy::is_discarded_copy;
 pub use doubt::is_settled;
 pub(crate) use milestone::Milestone;
 pub use progress::{Activity, Commit, DiscardCause, RequestProgress, Severity};
+pub use reach::{Reach, Share, StrandedClient};
 pub use reason::{Evidence, Reason};
 pub use remark::WriteRemark;
 pub use request::RequestOutcome;

@@ -12,7 +12,8 @@ use quorate_run::probe::Diagnosis;
 use quorate_run::{RequestState, Run, WriteFate};
 
 use super::order::older_writes;
-use super::{Answer, Severity};
+use super::{Answer, Reach, Severity};
+use crate::facts::leaders::last_election_before;
 use crate::facts::{LinkFault, Side, Standing};
 
 /// Whether one side of the network can serve requests after the last fault or repair, and the facts behind
@@ -25,6 +26,13 @@ pub struct Condition {
     pub key: Option<Key>,
     /// The voters that are running on this side.
     pub running: NodeSet,
+    /// The nodes without a vote that are running on this side. They may be gaining one.
+    pub running_non_voters: NodeSet,
+    /// The running voters that the collector of the next request reaches. It is `None` if that depends on which
+    /// client makes the request.
+    pub reached: Option<NodeSet>,
+    /// What the cut links within the side mean for the next request. It is `None` if something else decides.
+    pub reach: Option<Reach>,
     /// The number of running nodes on this side that vote no.
     pub refusing: u8,
     /// The number of voters in the whole cluster.
@@ -41,6 +49,8 @@ pub struct Condition {
     pub cut_links: u32,
     /// The node that acts as leader on this side, if any.
     pub leader: Option<NodeId>,
+    /// Whether `leader` has taken over since the last fault or repair.
+    pub is_leader_new: bool,
 }
 
 /// Whether a side can serve requests, and if not, why.
@@ -57,8 +67,7 @@ pub enum SideAvailability {
     NoElection,
     /// The side has a quorum, but has yet to elect a leader.
     NoLeader,
-    /// The side has a quorum, but the given nodes have too few links to collect one.
-    PartlyConnected(NodeSet),
+    /// The running nodes are a quorum. If links between them are cut, see [`Condition::reach`].
     Quorum,
     /// No fault is left. The payload says how many replicas have caught up, and is `None` before the first write.
     Recovered(Option<Spread>),
@@ -85,6 +94,8 @@ pub(crate) struct Assessor<'a> {
     /// The recent requests, newest first.
     pub recent: &'a [RequestState],
     pub diagnosis: Option<&'a Diagnosis>,
+    /// The node that the user has chosen for the next request.
+    pub recipient: Option<NodeId>,
 }
 
 impl Assessor<'_> {
@@ -98,18 +109,30 @@ impl Assessor<'_> {
             .counting
             .filter(|counting| *counting != Counting::Replies)?;
         let members = self.members();
-        let voters = cursor.monitor.voters(run.protocol()).intersection(members);
+        let voters = self.voters();
         let running = side.nodes.intersection(run.running_nodes());
         let leader = run
             .newest_leader_among(running)
             .filter(|_| self.info.has_leader);
         let cut_links = self.cut_links(side);
         let key = (!running.is_empty() && self.depends_on_key(running)).then(|| self.key());
+        let availability = self.availability(running, leader, cut_links);
+        let reach =
+            (cut_links > 0 && !running.is_empty()).then(|| self.reach(side, running, leader));
+        let (availability, reach) = self.reconcile(availability, reach);
+        let collectors = self.collectors(running, leader).iter();
+        let mut reached =
+            collectors.map(|node| self.reached_by(node, running).intersection(voters));
+        let first = reached.next().unwrap_or(NodeSet::EMPTY);
+        let election = last_election_before(run, run.position().step);
         Some(Condition {
             cause,
-            availability: self.availability(running, leader, cut_links),
+            availability,
             key,
             running: running.intersection(voters),
+            running_non_voters: running.intersection(members).difference(voters),
+            reached: reached.all(|other| other == first).then_some(first),
+            reach,
             refusing: running.intersection(cursor.world.refusing_nodes()).len(),
             voters: voters.len(),
             has_non_voters: voters != members,
@@ -118,7 +141,32 @@ impl Assessor<'_> {
             is_partitioned: self.sides.len() > 1,
             cut_links,
             leader,
+            is_leader_new: election
+                .is_some_and(|(node, step)| Some(node) == leader && step >= cause.step),
         })
+    }
+
+    /// Keeps `reach` only if it explains the availability. If the probe contradicts it, neither is claimed.
+    fn reconcile(
+        &self,
+        availability: SideAvailability,
+        reach: Option<Reach>,
+    ) -> (SideAvailability, Option<Reach>) {
+        match availability {
+            SideAvailability::Quorum if reach.is_some_and(|it| self.is_refuted(&it)) => {
+                (SideAvailability::Unknown, None)
+            }
+            SideAvailability::Quorum => (availability, reach),
+            SideAvailability::Blocked | SideAvailability::NoElection => {
+                let is_cause = |it: &Reach| it.stranded.is_some() || it.short() == it.collectors;
+                let has_refusers = !self.run.cursor().world.refusing_nodes().is_empty();
+                (
+                    availability,
+                    reach.filter(|it| !has_refusers && is_cause(it)),
+                )
+            }
+            _ => (availability, None),
+        }
     }
 
     /// Returns whether the probe has found that the cluster would answer no new write.
@@ -143,6 +191,11 @@ impl Assessor<'_> {
             .collect()
     }
 
+    pub(super) fn voters(&self) -> NodeSet {
+        let voters = self.run.cursor().monitor.voters(self.run.protocol());
+        voters.intersection(self.members())
+    }
+
     fn lacks_data(&self, nodes: NodeSet) -> bool {
         let is_replica = |node: NodeId| {
             let durable = &self.run.cursor().world.nodes[node.index()].durable;
@@ -154,7 +207,7 @@ impl Assessor<'_> {
     }
 
     /// Returns the key that the condition is about: that of the latest request, or else the first key.
-    fn key(&self) -> Key {
+    pub(super) fn key(&self) -> Key {
         let latest = self.recent.first();
         latest.and_then(|it| it.command.key()).unwrap_or(Key(0))
     }
@@ -184,10 +237,10 @@ impl Assessor<'_> {
         let cursor = self.run.cursor();
         let key = self.key();
         let access = cursor.access(running, key);
-        let is_reached = |node| cursor.access(self.neighbors(node, running), key) == access;
+        let is_reached = |node| cursor.access(self.reached_by(node, running), key) == access;
         match access {
             Access::Full => self.with_quorum(running, leader, cut_links),
-            Access::Partial(partial) if running.iter().any(is_reached) => {
+            Access::Partial(partial) if self.collectors(running, leader).iter().all(is_reached) => {
                 SideAvailability::Partial(partial)
             }
             _ if cursor.shortage_in(running, key).is_some()
@@ -204,7 +257,7 @@ impl Assessor<'_> {
     /// Returns whether a side with a leader may commit although it could not elect one.
     ///
     /// For example, Flexible Paxos may need four of five nodes for an election, but only two for a write.
-    fn may_need_fewer(&self, running: NodeSet, leader: Option<NodeId>) -> bool {
+    pub(super) fn may_need_fewer(&self, running: NodeSet, leader: Option<NodeId>) -> bool {
         let has_commit_quorum = self.info.intersections.iter().any(|rule| {
             rule.first.quorum != rule.second.quorum && rule.second.quorum.is_met(running)
         });
@@ -252,21 +305,7 @@ impl Assessor<'_> {
         if !is_whole && (has_service || self.info.leader_can_commit_alone() || !is_honest) {
             return SideAvailability::Unknown;
         }
-        match self.poorly_connected(running) {
-            Some(nodes) => SideAvailability::PartlyConnected(nodes),
-            None => SideAvailability::Quorum,
-        }
-    }
-
-    /// Returns `node` and those of the `running` nodes that are linked to it.
-    fn neighbors(&self, node: NodeId, running: NodeSet) -> NodeSet {
-        let network = &self.run.cursor().world.network;
-        if network.is_healthy() {
-            return running;
-        }
-        let is_linked = |other: &NodeId| network.is_connected(node.into(), (*other).into());
-        let others: NodeSet = running.iter().filter(is_linked).collect();
-        others.with(node)
+        SideAvailability::Quorum
     }
 
     fn cut_links(&self, side: &Side) -> u32 {
@@ -278,17 +317,6 @@ impl Assessor<'_> {
         links.sort_unstable();
         links.dedup();
         links.len() as u32
-    }
-
-    /// Returns the nodes that cannot form a quorum with their neighbors, or `None` if there are none.
-    fn poorly_connected(&self, running: NodeSet) -> Option<NodeSet> {
-        let cursor = self.run.cursor();
-        let lacks_quorum = |node: &NodeId| {
-            let neighbors = self.neighbors(*node, running);
-            neighbors != running && cursor.access(neighbors, self.key()) != Access::Full
-        };
-        let nodes: NodeSet = running.iter().filter(lacks_quorum).collect();
-        (!nodes.is_empty()).then_some(nodes)
     }
 
     /// Returns how many replicas have the latest value of the most recently requested key.
@@ -356,12 +384,13 @@ impl Condition {
 
     pub fn severity(&self) -> Severity {
         match self.availability {
+            _ if let Some(reach) = self.reach => reach.severity(),
             SideAvailability::Violated(_) => Severity::Violation,
             SideAvailability::NoQuorum
             | SideAvailability::Partial(_)
             | SideAvailability::Blocked
             | SideAvailability::NoElection => Severity::Failure,
-            SideAvailability::NoLeader | SideAvailability::PartlyConnected(_) => Severity::Pending,
+            SideAvailability::NoLeader => Severity::Pending,
             SideAvailability::Recovered(_) if self.has_recovered() => Severity::Success,
             SideAvailability::Recovered(_)
             | SideAvailability::Quorum

@@ -210,6 +210,7 @@ pub(crate) fn spotlight_at_cursor(run: &Run, choice: UserChoice) -> Spotlight {
         faults: &faults,
         recent: &requests,
         diagnosis: None,
+        recipient: choice.recipient,
     };
     Spotlight::new(&Tallies::new(run), &assessor, choice)
 }

@@ -6,9 +6,12 @@ use quorate_protocol_api::Protocol as _;
 use quorate_run::Run;
 use quorate_run::record::Operation;
 
-use crate::facts::clients::{default_node, is_unused};
+use crate::facts::Side;
+use crate::facts::clients::{default_node, is_unused, next_contact};
 use crate::facts::messages::{MAX_MESSAGES_SEARCHED, first_message_of};
-use crate::outcome::ClientOutcome;
+use crate::outcome::{ClientOutcome, SideAvailability};
+use crate::spotlight::Spotlight;
+use crate::wording::{ResultText, Tone};
 
 /// The display state of a client.
 #[derive(Clone, PartialEq, Debug)]
@@ -16,7 +19,7 @@ pub struct ClientDetail {
     pub id: ClientId,
     /// The node that the client contacts first in this run.
     pub default_node: NodeId,
-    /// The node that gets the client's next request, unless there is a leader or the user chooses one.
+    /// The node that gets the client's next request, unless there is a leader.
     pub next_contact: NodeId,
     /// The node to which the client has last sent a request.
     pub last_contact: Option<NodeId>,
@@ -30,6 +33,8 @@ pub struct ClientDetail {
     pub last_result: Option<(Command, Response)>,
     /// What the client knows about its latest request.
     pub outcome: ClientOutcome,
+    /// Whether the stage has turned from that request to a fault that has happened since.
+    is_outcome_past: bool,
     /// The node on whose side of a partition the client is, or `None` if it reaches all sides.
     pub position: Option<NodeId>,
     /// The running nodes to which the client can send a request.
@@ -38,14 +43,30 @@ pub struct ClientDetail {
     pub is_unused: bool,
 }
 
-pub(super) fn client_details(run: &Run) -> Vec<ClientDetail> {
+impl ClientDetail {
+    /// Returns the words on the client's card. An earlier success is gray, since green above "no majority" would
+    /// look like a contradiction.
+    pub fn result(&self) -> ResultText {
+        let mut result = self.outcome.result();
+        if self.is_outcome_past && result.tone == Tone::Decided {
+            result.tone = Tone::Neutral;
+        }
+        result
+    }
+}
+
+pub(super) fn client_details(
+    run: &Run,
+    sides: &[Side],
+    spotlight: &Spotlight,
+) -> Vec<ClientDetail> {
     let world = &run.cursor().world;
     let clients = world.clients.iter().map(|sim_client| &sim_client.client);
     clients
         .map(|client| ClientDetail {
             id: client.id,
             default_node: default_node(run, client.id),
-            next_contact: world.next_contact(client.id),
+            next_contact: next_contact(run, client.id, spotlight.choice.recipient),
             last_contact: (client.pending.map(|pending| pending.node))
                 .or_else(|| last_contact(run, client.id)),
             pending: client
@@ -57,11 +78,22 @@ pub(super) fn client_details(run: &Run) -> Vec<ClientDetail> {
                 .collect(),
             last_result: last_result(run, client.id),
             outcome: ClientOutcome::at_cursor(run, client.id),
+            is_outcome_past: shows_fault(client.id, sides, spotlight),
             position: world.network.client_position(client.id),
             reachable: world.nodes_reachable_from(client.id),
             is_unused: is_unused(run, client.id),
         })
         .collect()
+}
+
+/// Returns whether all the sides that a client can use show the condition in which a fault has left them.
+fn shows_fault(client: ClientId, sides: &[Side], spotlight: &Spotlight) -> bool {
+    let own = sides.iter().position(|side| side.contains(client.into()));
+    let scenes = own.map_or(&spotlight.scenes[..], |side| &spotlight.scenes[side..=side]);
+    scenes.iter().all(|scene| {
+        let condition = scene.shown_condition();
+        condition.is_some_and(|it| !matches!(it.availability, SideAvailability::Recovered(_)))
+    })
 }
 
 fn last_operation(run: &Run, id: ClientId) -> Option<&Operation> {

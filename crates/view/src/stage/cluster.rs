@@ -133,6 +133,7 @@ pub fn cluster_view_showing(
         faults: &faults,
         recent: &requests,
         diagnosis: diagnosis.filter(|diagnosis| !diagnosis.not_applicable && !run.is_manual()),
+        recipient: choice.recipient,
     };
     let spotlight = Spotlight::new(&tallies, &assessor, choice);
     let labeler = NodeLabeler {
@@ -147,7 +148,7 @@ pub fn cluster_view_showing(
         .map(|id| node_detail(run, id, &cluster, &tallies, &labeler))
         .collect();
     let (coordinator, progress) = focus(run, &cluster, &spotlight.attempts);
-    let clients = client_details(run);
+    let clients = client_details(run, &sides, &spotlight);
     let shards = ShardView::new(run, &sides);
     let counting = info.counting.unwrap_or(Counting::Collector);
     let counts = counts(run, &spotlight, &requests, counting);

@@ -150,6 +150,19 @@ fn is_in_progress(vote: &Attempt, scene: &Scene) -> bool {
     }
 }
 
+/// Returns the index of the side that a line is about, if it is about one.
+pub(super) fn side_of(line: &StatusLine, cluster: &ClusterView) -> Option<usize> {
+    let mut scenes = cluster.spotlight.scenes.iter();
+    match line {
+        StatusLine::Request(request) => scenes.position(|it| it.request() == Some(request.id)),
+        StatusLine::Condition(condition) | StatusLine::Elected { condition, .. } => {
+            scenes.position(|it| it.condition == Some(*condition))
+        }
+        StatusLine::Vote(vote) => Some(vote.side),
+        _ => None,
+    }
+}
+
 fn request_line(request: &RequestOutcome) -> StatusLine {
     StatusLine::Request(request.clone())
 }

@@ -55,6 +55,8 @@ pub struct Status {
     pub advice: Option<Advice>,
     /// The two writes, if the lines show one on each side of a partition and only one has a quorum.
     contrast: Option<Contrast>,
+    /// Whether there are two lines about different sides, of which the stage shows the second one first.
+    is_first_line_on_right: bool,
     last_fault: Option<LastFault>,
     kind: StatusKind,
     /// Whether each key has quorums of its own, so that availability depends on the key.
@@ -184,8 +186,14 @@ pub fn status(run: &Run, cluster: &ClusterView, properties: &[PropertyState]) ->
         remarks.extend(liars::remark(run, cluster));
     }
     let info = run.protocol().info();
+    let sides: Vec<_> = lines
+        .iter()
+        .map(|line| lines::side_of(line, cluster))
+        .collect();
+    let is_first_line_on_right = matches!(sides[..], [Some(first), Some(second)] if first > second);
     Status {
-        contrast: contrast(cluster, &lines),
+        contrast: contrast(cluster, &lines, is_first_line_on_right),
+        is_first_line_on_right,
         last_fault: LastFault::new(run, cluster),
         lines,
         remarks,
@@ -197,7 +205,7 @@ pub fn status(run: &Run, cluster: &ClusterView, properties: &[PropertyState]) ->
     }
 }
 
-fn contrast(cluster: &ClusterView, lines: &[StatusLine]) -> Option<Contrast> {
+fn contrast(cluster: &ClusterView, lines: &[StatusLine], is_reversed: bool) -> Option<Contrast> {
     let [first, second] = lines else {
         return None;
     };
@@ -208,7 +216,11 @@ fn contrast(cluster: &ClusterView, lines: &[StatusLine]) -> Option<Contrast> {
         Some((request, scene.condition?))
     };
     let (first, second) = (with_condition(first)?, with_condition(second)?);
-    Contrast::new(first, second).or_else(|| Contrast::new(second, first))
+    if is_reversed {
+        Contrast::new(second, first)
+    } else {
+        Contrast::new(first, second)
+    }
 }
 
 /// Returns the status at the cursor, after running a probe to completion.

@@ -24,14 +24,6 @@ pub enum Reader {
 }
 
 impl Clause {
-    fn plain(body: LocalizedMsg) -> Clause {
-        Clause {
-            severity: Severity::Neutral,
-            lead: None,
-            body: Some(body),
-        }
-    }
-
     fn render(&self, lang: Lang) -> LineText {
         let render = |part: &Option<LocalizedMsg>| {
             let text = part.as_ref().map(|part| render_capitalized(part, lang));
@@ -68,27 +60,44 @@ impl Status {
     }
 
     fn clauses_for_user(&self) -> Vec<Clause> {
-        let conditions: Vec<&Condition> = self.lines.iter().filter_map(condition).collect();
+        let lines = self.lines_left_to_right();
+        let conditions: Vec<&Condition> = lines.iter().copied().filter_map(condition).collect();
         let is_news = |line: &&StatusLine| {
             condition(line).is_none() && !matches!(line, StatusLine::Ready { .. })
         };
-        let news: Vec<&StatusLine> = self.lines.iter().filter(is_news).collect();
-        let fault = self.last_fault.map(|it| Clause::plain(it.kind.describe()));
+        let news: Vec<&StatusLine> = lines.iter().copied().filter(is_news).collect();
+        let fault = self.last_fault.map(|it| it.kind.describe());
         match (&news[..], &conditions[..], fault) {
             ([], [it], _) if it.has_recovered() => {
                 vec![self.clause(&self.lines[0])]
             }
-            ([], _, Some(fault)) => {
-                let verdicts = describe_sides(&conditions, &self.vocabulary);
-                [fault].into_iter().chain(verdicts).collect()
-            }
-            ([], _, None) => self.lines.iter().map(|line| self.clause(line)).collect(),
+            ([], _, Some(fault)) => describe_sides(&conditions, fault, &self.vocabulary),
+            ([], _, None) => lines.iter().map(|line| self.clause(line)).collect(),
             (.., fault) => {
                 let fault = fault.filter(|_| !self.answers_fault(news[0], &conditions));
-                let news = news.into_iter().map(|line| self.clause(line));
-                fault.into_iter().chain(news).collect()
+                let mut clauses: Vec<Clause> =
+                    news.into_iter().map(|line| self.clause(line)).collect();
+                if let Some(fault) = fault {
+                    // A verdict opens the sentence.
+                    let index = if clauses[0].lead.is_some() {
+                        clauses.len()
+                    } else {
+                        0
+                    };
+                    clauses.insert(index, Clause::plain(fault));
+                }
+                clauses
             }
         }
+    }
+
+    /// Returns the lines in the order in which the stage shows their sides, which is that of the clauses.
+    pub fn lines_left_to_right(&self) -> Vec<&StatusLine> {
+        let mut lines = Vec::from_iter(&self.lines);
+        if self.is_first_line_on_right {
+            lines.reverse();
+        }
+        lines
     }
 
     /// Returns whether the sentence can omit the last fault, because `line` already shows its consequence.
@@ -108,14 +117,15 @@ impl Status {
     }
 
     fn clauses_for_audience(&self) -> Vec<Clause> {
-        let lines = match &self.lines[..] {
-            // These are about the whole cluster, and follow a lost write.
-            [
-                _,
-                StatusLine::Violated { .. } | StatusLine::UnderLoad { .. },
-            ] => &self.lines[..1],
-            lines => lines,
-        };
+        let mut lines = self.lines_left_to_right();
+        // These are about the whole cluster, and follow a lost write.
+        if let [
+            _,
+            StatusLine::Violated { .. } | StatusLine::UnderLoad { .. },
+        ] = lines[..]
+        {
+            lines.truncate(1);
+        }
         let clause = |line: &StatusLine| match line {
             // The stage shows the evidence, unless that is the order of two requests.
             StatusLine::Violated { state, .. } if state.property.id != PropertyId::Linearizable => {
@@ -126,7 +136,7 @@ impl Status {
             }
             _ => self.clause(line),
         };
-        lines.iter().map(clause).collect()
+        lines.into_iter().map(clause).collect()
     }
 
     fn clause(&self, line: &StatusLine) -> Clause {

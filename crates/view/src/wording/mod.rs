@@ -10,6 +10,7 @@ mod client;
 pub(crate) mod milestone;
 pub(crate) mod obstacle;
 mod pair;
+mod reach;
 mod reason;
 pub(crate) mod request;
 pub(crate) mod side;
@@ -37,6 +38,16 @@ pub(crate) struct Clause {
     pub severity: Severity,
     pub lead: Option<LocalizedMsg>,
     pub body: Option<LocalizedMsg>,
+}
+
+impl Clause {
+    pub(crate) fn plain(body: LocalizedMsg) -> Clause {
+        Clause {
+            severity: Severity::Neutral,
+            lead: None,
+            body: Some(body),
+        }
+    }
 }
 
 /// A result with its color, as a count or a client's card shows it.

@@ -264,7 +264,7 @@ fn describe_uncounted(
 }
 
 impl Contrast {
-    /// Returns one clause for each side, the one with the quorum first. That clause begins with the general
+    /// Returns one clause for each side, from left to right. The first begins with the general
     /// rule that the two writes illustrate.
     pub(crate) fn clauses(&self, vocabulary: &Vocabulary) -> [Clause; 2] {
         let (write, quorum) = &self.decided;
@@ -294,6 +294,11 @@ impl Contrast {
                 votes = votes
             ),
         };
+        let (left, right) = if self.is_minority_left {
+            (undecided, decided)
+        } else {
+            (decided, undecided)
+        };
         [
             Clause {
                 severity: Severity::Neutral,
@@ -301,13 +306,9 @@ impl Contrast {
                     "reason.contrast",
                     quorum = quorum_name(self.needs_majority)
                 )),
-                body: Some(decided),
+                body: Some(left),
             },
-            Clause {
-                severity: Severity::Failure,
-                lead: None,
-                body: Some(undecided),
-            },
+            Clause::plain(right),
         ]
     }
 }

@@ -6,9 +6,10 @@ use quorate_core::msg;
 use quorate_protocol_api::placement::PartialAccess;
 use quorate_run::fault_history::ChangeKind;
 
+use super::reach::explain_reach;
 use super::votes::quorum_name;
 use super::{Clause, Statement, Vocabulary, Wordings, sentence};
-use crate::outcome::{Condition, Severity, SideAvailability, Spread};
+use crate::outcome::{Condition, Reach, Severity, Share, SideAvailability, Spread};
 
 impl Condition {
     /// Returns the text that a flowchart shows in place of a count's result: the `title` and the `verdict`.
@@ -18,6 +19,10 @@ impl Condition {
         let Some(verdict) = self.verdict(role) else {
             return vec![title];
         };
+        // The number of cut links is no answer.
+        if self.reach.is_some() && self.share().is_none() {
+            return [verdict].into_iter().chain(self.brief_verdict()).collect();
+        }
         let full = msg!(
             "flow.result.titled",
             title = title.clone(),
@@ -30,6 +35,7 @@ impl Condition {
     pub fn title(&self) -> LocalizedMsg {
         let count = self.count();
         match self.availability {
+            _ if let Some(share) = self.share() => share.describe(),
             SideAvailability::Violated(_) => msg!("condition.violated"),
             SideAvailability::Recovered(_) if !self.has_recovered() => {
                 msg!("condition.up", count = count)
@@ -40,6 +46,9 @@ impl Condition {
             SideAvailability::Recovered(_) => msg!("condition.recovered"),
             _ if self.refusing > 0 => msg!("condition.refusing", up = count, count = self.refusing),
             _ if self.has_only_cuts() => msg!("condition.cut", count = self.cut_links),
+            _ if self.has_only_non_voters() => {
+                msg!("condition.alone", nodes = self.running_non_voters)
+            }
             _ if self.is_partitioned && self.running.is_empty() => msg!("condition.all_down_here"),
             _ if self.is_partitioned => msg!("condition.up_here", count = count),
             _ => msg!("condition.up", count = count),
@@ -48,7 +57,11 @@ impl Condition {
 
     /// Describes the availability, such as "no majority". `role` is the protocol's word for its leader.
     pub fn verdict(&self, role: TextKey) -> Option<LocalizedMsg> {
-        let verdict = self.describe_availability(role)?;
+        let verdict = match self.reach {
+            Some(reach) if self.share().is_none() => self.describe_collectors(reach),
+            Some(_) => self.brief_verdict()?,
+            None => self.describe_availability(role)?,
+        };
         Some(match (self.key, self.availability) {
             (None, _) | (_, SideAvailability::Violated(_)) => verdict,
             (Some(key), _) => msg!(
@@ -59,19 +72,66 @@ impl Condition {
         })
     }
 
-    fn describe_availability(&self, role: TextKey) -> Option<LocalizedMsg> {
-        let (quorum, lack) = if self.needs_majority {
-            (
-                msg!("condition.majority"),
-                msg!("stage.verdict.no_majority"),
-            )
+    /// Returns the votes within reach, unless a client's link matters more.
+    fn share(&self) -> Option<Share> {
+        self.reach.filter(|it| it.stranded.is_none())?.share
+    }
+
+    /// Returns the verdict on the collectors without naming them, or `None` if it is not the same for all requests.
+    fn brief_verdict(&self) -> Option<LocalizedMsg> {
+        match self.severity() {
+            Severity::Neutral => Some(self.sufficiency()),
+            Severity::Failure => Some(self.lack()),
+            _ => None,
+        }
+    }
+
+    fn describe_collectors(&self, reach: Reach) -> LocalizedMsg {
+        match (reach.stranded, reach.short()) {
+            (Some(client), _) => client.describe(),
+            (None, nodes) if !nodes.is_empty() => msg!(
+                "condition.partly_connected",
+                nodes = nodes,
+                lack = self.lack()
+            ),
+            (None, _) => msg!(
+                "condition.reach_enough",
+                nodes = reach.collectors,
+                quorum = quorum_name(self.needs_majority)
+            ),
+        }
+    }
+
+    fn sufficiency(&self) -> LocalizedMsg {
+        let quorum = if self.needs_majority {
+            msg!("condition.majority")
         } else {
-            (msg!("condition.quorum"), msg!("stage.verdict.no_quorum"))
+            msg!("condition.quorum")
         };
+        if self.cause.is_repair() {
+            quorum
+        } else {
+            msg!("condition.still", quorum = quorum)
+        }
+    }
+
+    fn lack(&self) -> LocalizedMsg {
+        if self.needs_majority {
+            msg!("stage.verdict.no_majority")
+        } else {
+            msg!("stage.verdict.no_quorum")
+        }
+    }
+
+    fn has_only_non_voters(&self) -> bool {
+        self.running.is_empty() && !self.running_non_voters.is_empty()
+    }
+
+    fn describe_availability(&self, role: TextKey) -> Option<LocalizedMsg> {
         Some(match self.availability {
             SideAvailability::Violated(property) => property.into(),
             SideAvailability::NoQuorum if self.lacks_data => msg!("condition.no_data"),
-            SideAvailability::NoQuorum => lack,
+            SideAvailability::NoQuorum => self.lack(),
             SideAvailability::Partial(access) => match access {
                 PartialAccess::ReadsOnly => msg!("condition.reads_only"),
                 PartialAccess::WritesOnly => msg!("condition.writes_only"),
@@ -80,13 +140,7 @@ impl Condition {
             SideAvailability::Blocked => msg!("condition.blocked"),
             SideAvailability::NoElection => msg!("condition.no_election", role = role),
             SideAvailability::NoLeader => msg!("condition.no_leader", role = role),
-            SideAvailability::PartlyConnected(nodes) => {
-                msg!("condition.partly_connected", nodes = nodes, lack = lack)
-            }
-            // Whether a request succeeds also depends on the link of its client.
-            SideAvailability::Quorum if self.has_only_cuts() => return None,
-            SideAvailability::Quorum if self.cause.is_repair() => quorum,
-            SideAvailability::Quorum => msg!("condition.still", quorum = quorum),
+            SideAvailability::Quorum => self.sufficiency(),
             SideAvailability::Recovered(None) => msg!("condition.up", count = self.count()),
             SideAvailability::Recovered(Some(Spread {
                 value,
@@ -106,7 +160,10 @@ impl Condition {
             })) => {
                 msg!("condition.all_have", count = replicas, value = value)
             }
-            SideAvailability::Unknown => return None,
+            SideAvailability::Unknown => {
+                let node = self.leader.filter(|_| self.is_leader_new)?;
+                msg!("condition.new_leader", node = node, role = role)
+            }
         })
     }
 
@@ -127,6 +184,14 @@ pub(crate) fn describe_condition(condition: &Condition, vocabulary: &Vocabulary)
         (SideAvailability::Recovered(_) | SideAvailability::Violated(_), Some(verdict)) => {
             return (sentence(condition.title()), sentence(verdict));
         }
+        (_, Some(_)) if let Some(reach) = condition.reach => {
+            // Unlike the count, the sentence has not named the collector yet.
+            let is_general =
+                reach.stranded.is_none() && (reach.short().is_empty() || reach.able.is_empty());
+            let brief = condition.brief_verdict().filter(|_| is_general);
+            let headline = brief.unwrap_or_else(|| condition.describe_collectors(reach));
+            return (sentence(headline), explain_reach(&reach, condition));
+        }
         (_, verdict) => verdict.unwrap_or_else(|| msg!("status.degraded")),
     };
     (sentence(headline), describe_census(condition))
@@ -142,9 +207,11 @@ pub(super) fn describe_running(condition: &Condition) -> LocalizedMsg {
         msg!("status.reachable.nodes", count = condition.voters)
     };
     match (condition.is_partitioned, nodes.is_empty()) {
-        (true, true) if condition.has_non_voters => msg!("status.census.side_no_voter"),
+        _ if condition.has_only_non_voters() => msg!(
+            "status.census.non_voters",
+            nodes = condition.running_non_voters
+        ),
         (true, true) => msg!("status.census.side_down"),
-        (false, true) if condition.has_non_voters => msg!("status.census.no_voter"),
         (false, true) => msg!("status.census.all_down"),
         (true, false) => msg!(
             "status.census.side",
@@ -176,62 +243,67 @@ pub(crate) fn describe_census(condition: &Condition) -> LocalizedMsg {
     sentence(census)
 }
 
-/// Returns the clauses that say which sides can still serve requests. In the sentence, they follow the clause
-/// that names the fault or repair.
-pub(crate) fn describe_sides(conditions: &[&Condition], vocabulary: &Vocabulary) -> Vec<Clause> {
+/// Returns the clauses that report a `fault` or repair and the conditions in which it has left the sides. They open
+/// with the verdict, if there is one.
+pub(crate) fn describe_sides(
+    conditions: &[&Condition],
+    fault: LocalizedMsg,
+    vocabulary: &Vocabulary,
+) -> Vec<Clause> {
     let lacks_quorum =
         |it: &Condition| it.availability == SideAvailability::NoQuorum && !it.lacks_data;
     let has_quorum = |it: &Condition| {
         matches!(
             it.availability,
             SideAvailability::Quorum | SideAvailability::NoLeader
-        )
+        ) && it.reach.is_none_or(|reach| reach.short().is_empty())
     };
-    let (severity, body) = match *conditions {
-        // Counting the nodes would promise that requests succeed, but that depends on their way.
-        [only] if only.availability == SideAvailability::Quorum && only.has_only_cuts() => {
-            return Vec::new();
-        }
-        [a, b] if lacks_quorum(a) && lacks_quorum(b) => (
-            Severity::Failure,
-            msg!(
+    let verdict = |severity, lead| Clause {
+        severity,
+        lead: Some(lead),
+        body: Some(fault.clone()),
+    };
+    match *conditions {
+        [a, b] if lacks_quorum(a) && lacks_quorum(b) => {
+            let lead = msg!(
                 "sentence.neither_side",
                 quorum = quorum_name(a.needs_majority)
-            ),
-        ),
+            );
+            vec![verdict(Severity::Failure, lead)]
+        }
         [a, b]
             if let Some(side) = [(a, b), (b, a)].into_iter().find_map(|(own, other)| {
                 (has_quorum(own) && lacks_quorum(other)).then_some(own)
             }) =>
         {
-            let body = msg!(
-                "sentence.only_side",
-                nodes = side.running,
-                quorum = quorum_name(side.needs_majority)
-            );
-            (Severity::Neutral, body)
+            let quorum = quorum_name(side.needs_majority);
+            let lead = msg!("sentence.only_side", nodes = side.running, quorum = quorum);
+            vec![verdict(Severity::Neutral, lead)]
+        }
+        [only]
+            if let Clause {
+                severity,
+                lead: Some(lead),
+                body: Some(body),
+            } = describe_side(only, vocabulary) =>
+        {
+            vec![verdict(severity, lead), Clause::plain(body)]
         }
         _ => {
-            let sides = conditions.iter();
-            return sides.map(|side| describe_side(side, vocabulary)).collect();
+            let sides = conditions
+                .iter()
+                .map(|side| describe_side(side, vocabulary));
+            [Clause::plain(fault)].into_iter().chain(sides).collect()
         }
-    };
-    vec![Clause {
-        severity,
-        lead: None,
-        body: Some(body),
-    }]
+    }
 }
 
 pub(crate) fn describe_side(condition: &Condition, vocabulary: &Vocabulary) -> Clause {
     let (lead, census) = describe_condition(condition, vocabulary);
-    let (running, quorum) = (
-        describe_running(condition),
-        quorum_name(condition.needs_majority),
-    );
-    let is_plain =
-        condition.key.is_none() && condition.refusing == 0 && !condition.running.is_empty();
+    let (nodes, quorum) = (condition.running, quorum_name(condition.needs_majority));
+    let is_plain = condition.key.is_none() && condition.refusing == 0 && !nodes.is_empty();
     let (lead, body) = match condition.availability {
+        _ if condition.reach.is_some() => (Some(lead), census),
         SideAvailability::Recovered(spread) if !condition.has_recovered() => {
             (None, describe_spread(spread, condition))
         }
@@ -241,53 +313,16 @@ pub(crate) fn describe_side(condition: &Condition, vocabulary: &Vocabulary) -> C
         SideAvailability::Recovered(spread) => (Some(lead), describe_spread(spread, condition)),
         SideAvailability::Quorum if is_plain && condition.is_partitioned => (
             None,
-            msg!(
-                "sentence.nodes.quorum",
-                nodes = condition.running,
-                quorum = quorum
-            ),
+            msg!("sentence.nodes.quorum", nodes = nodes, quorum = quorum),
         ),
-        SideAvailability::NoQuorum if is_plain && condition.lacks_data => (
-            None,
-            msg!("sentence.nodes.no_data", nodes = condition.running),
-        ),
+        SideAvailability::NoQuorum if is_plain && condition.lacks_data => {
+            (None, msg!("sentence.nodes.no_data", nodes = nodes))
+        }
         SideAvailability::NoQuorum if is_plain && condition.is_partitioned => (
             None,
-            msg!(
-                "sentence.nodes.no_quorum",
-                nodes = condition.running,
-                quorum = quorum
-            ),
+            msg!("sentence.nodes.no_quorum", nodes = nodes, quorum = quorum),
         ),
-        SideAvailability::Quorum if is_plain && !condition.has_only_cuts() => (
-            None,
-            msg!("sentence.side.quorum", running = running, quorum = quorum),
-        ),
-        SideAvailability::NoQuorum if is_plain => (
-            None,
-            msg!(
-                "sentence.side.no_quorum",
-                running = running,
-                quorum = quorum
-            ),
-        ),
-        SideAvailability::NoLeader if is_plain => (
-            None,
-            msg!(
-                "sentence.side.no_leader",
-                running = running,
-                role = vocabulary.leader
-            ),
-        ),
-        SideAvailability::PartlyConnected(nodes) if is_plain => (
-            None,
-            msg!(
-                "sentence.side.partly_connected",
-                nodes = nodes,
-                quorum = quorum
-            ),
-        ),
-        SideAvailability::Quorum | SideAvailability::Unknown => (None, census),
+        SideAvailability::Unknown if !condition.is_leader_new => (None, census),
         _ => (Some(lead), census),
     };
     Clause {

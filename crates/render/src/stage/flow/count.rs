@@ -7,7 +7,7 @@ use super::{BORDER_WIDTH, ChartPainter};
 use crate::geometry::outline::Outline;
 use crate::picture::{ColorToken, Shape};
 use crate::stage::ShapeGroup;
-use crate::stage::counts::{self, capitalized, count_mark, result_fill};
+use crate::stage::counts::{self, capitalized, count_mark, result_fill, seat_row};
 use crate::stage::marks::{CountMark, Fill, SeatMark, SeatRowMark};
 
 impl ChartPainter<'_> {
@@ -47,7 +47,10 @@ impl ChartPainter<'_> {
             }
             _ => fill.paint(ColorToken::Inactive, BORDER_WIDTH),
         };
-        let areas = self.places.count_areas();
+        let areas = match chart.count.seats {
+            Seats::InReach(_) => mark.centered_with_detail(self.places.count_areas()),
+            _ => self.places.count_areas(),
+        };
         let [mut seats, words] = counts::groups(&mark, areas, count);
         let hexagon = Outline::Polygon(self.places.count_corners().to_vec());
         seats.shapes.insert(0, Shape::Path(hexagon, paint));
@@ -58,11 +61,19 @@ impl ChartPainter<'_> {
     /// the count will answer is shown in the result's place.
     fn empty_mark(&self, fill: Fill) -> CountMark {
         let chart = &self.chart;
-        let row = match chart.count.seats {
+        let row = match &chart.count.seats {
             Seats::Empty { required, total } => Some(SeatRowMark {
-                seats: vec![SeatMark::new("", Fill::Empty); total.into()],
+                seats: vec![SeatMark::new("", Fill::Empty); (*total).into()],
                 threshold: required.map(|count| (count, String::new())),
                 ..SeatRowMark::default()
+            }),
+            // The question gives the threshold.
+            Seats::InReach(row) => Some(SeatRowMark {
+                threshold: row
+                    .threshold
+                    .as_ref()
+                    .map(|(votes, _)| (*votes, String::new())),
+                ..seat_row(row.clone(), self.lang)
             }),
             Seats::None | Seats::Counted(_) => None,
         };
@@ -70,6 +81,8 @@ impl ChartPainter<'_> {
         let answer = capitalized(&chart.result.text, self.lang);
         let (result, detail, color) = if answer.is_empty() {
             (question, Vec::new(), ColorToken::Foreground)
+        } else if chart.result.tone == Tone::Neutral {
+            (answer, question, ColorToken::Foreground)
         } else {
             (answer, question, fill.color())
         };

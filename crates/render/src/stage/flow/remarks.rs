@@ -1,5 +1,6 @@
 //! Draws the *remarks* of a flowchart: short labels beside its boxes, such as the number of nodes cut off.
 
+use quorate_core::ids::Endpoint;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_view::stage::count::Transit;
@@ -37,7 +38,13 @@ impl ChartPainter<'_> {
         ];
         let everyone = &everyone[..if chart.count.is_one_of_many { 2 } else { 0 }];
         let low = count.bottom() - LINE_HEIGHT;
-        // A row of diamonds shows its cut links on their edges, but a frame has only one edge.
+        // A row of diamonds shows the hub's cut links on their edges, but a frame has only one edge.
+        let hub = places.routing.hub.map(Endpoint::from);
+        let is_on_edge = |(from, to): &(Endpoint, Endpoint)| hub == Some(*from) || hub == Some(*to);
+        let mut cuts = self.cluster.describe_cuts(places.side);
+        if places.frame.is_none() && places.routing.cuts.iter().all(is_on_edge) {
+            cuts.clear();
+        }
         let cuts_start = match places.frame {
             Some(frame) => (
                 point(
@@ -54,11 +61,7 @@ impl ChartPainter<'_> {
                 beside(collector, outward, collector.y + 2.0),
                 ColorToken::Client,
             ),
-            (
-                &self.cluster.describe_cuts(places.side)[..],
-                cuts_start,
-                ColorToken::Danger,
-            ),
+            (&cuts[..], cuts_start, ColorToken::Danger),
             (everyone, beside(count, inward, low), ColorToken::Muted),
         ];
         let shapes = remarks

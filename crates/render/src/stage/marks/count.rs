@@ -145,6 +145,17 @@ impl CountMark {
         shapes
     }
 
+    /// Returns `areas` with the seats moved aside, so that they and the detail are centered together.
+    pub(crate) fn centered_with_detail(&self, areas: CountAreas) -> CountAreas {
+        let (Some((_, places)), Some(detail)) =
+            (self.placed_rows(areas).next(), self.detail.first())
+        else {
+            return areas;
+        };
+        let width = text_width(detail, DETAIL_SIZE) + MAX_LABEL_GAP;
+        areas.with_seats_shifted(width.min(areas.body().w - places.plate().w) / 2.0)
+    }
+
     /// Returns the index of the longest wording of the result that is large enough to stand out.
     pub fn result_index(&self, areas: CountAreas) -> usize {
         first_legible(&self.result, MIN_RESULT_SIZE, areas.body().w)
@@ -197,7 +208,8 @@ impl CountMark {
         let room = match areas.lines(self.rows.len()).detail {
             // The line to the collector ends there.
             Some(_) => areas.margin(self.rows.len()),
-            None => (areas.body().w - plate.w) / 2.0,
+            None if anchor == Anchor::End => plate.x - areas.body().x,
+            None => areas.body().right() - plate.right(),
         };
         let gap = (LABEL_GAP_SHARE * room).min(MAX_LABEL_GAP);
         let wordings = &wordings[first_legible(wordings, MIN_LABEL_SIZE, room - gap)..];

@@ -87,6 +87,13 @@ impl Writer<'_> {
         )
     }
 
+    /// Describes the seats of a count at rest, which a flowchart or the card of a condition shows.
+    pub(super) fn seats_in_reach(&self, side: usize) -> Option<String> {
+        let is_drawn = self.charts.get(side).is_some() || self.condition(side).is_some();
+        let row = self.cluster.seats_in_reach(side).filter(|_| is_drawn)?;
+        Some(self.seats(&row))
+    }
+
     /// Says how many votes a row needs, and what has become of each.
     fn seats(&self, row: &SeatRow) -> String {
         let mut groups: Vec<(SeatState, NodeSet)> = Vec::new();
@@ -102,6 +109,7 @@ impl Writer<'_> {
             SeatState::Late => msg!("text_form.seats.late", nodes = nodes),
             SeatState::Refused => msg!("text_form.seats.refused", nodes = nodes),
             SeatState::Empty => msg!("text_form.seats.empty", nodes = nodes),
+            SeatState::InReach => msg!("text_form.seats.in_reach", nodes = nodes),
             SeatState::Down => msg!("text_form.seats.down", nodes = nodes),
             SeatState::CutOff => msg!("text_form.seats.cut_off", nodes = nodes),
             SeatState::Absent => msg!("text_form.seats.absent", nodes = nodes),

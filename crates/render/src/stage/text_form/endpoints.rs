@@ -15,7 +15,7 @@ use crate::stage::{client, node_text};
 impl Writer<'_> {
     pub(super) fn client(&self, client: &ClientDetail) -> String {
         let mut phrases = vec![client::name(client)];
-        phrases.extend(client.outcome.result().text.into_iter().next());
+        phrases.extend(client.result().text.into_iter().next());
         if let Some((_, node, _)) = client.pending {
             phrases.push(msg!("flow.request.sent_to.short", node = node));
         }

@@ -50,6 +50,7 @@ impl TextForm {
             statements.extend(writer.counts(side));
             statements.extend(writer.keys(side));
             statements.extend(writer.condition(side));
+            statements.extend(writer.seats_in_reach(side));
         }
         statements.extend(writer.promises());
         statements.extend(writer.choice());

@@ -42,6 +42,8 @@ pub struct Seat {
 pub enum SeatState {
     /// The vote can still arrive, or the count has ended without it.
     Empty,
+    /// No vote has been asked for, but the next request would reach the voter.
+    InReach,
     Counted,
     /// The reply to a read is counted, but another has a newer value.
     Outdated,

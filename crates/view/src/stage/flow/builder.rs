@@ -21,7 +21,7 @@ use crate::stage::{ClusterView, Layer, NodeDetail};
 pub(super) struct ChartBuilder<'a> {
     pub cluster: &'a ClusterView,
     pub flow: &'a FlowView,
-    side: usize,
+    pub side: usize,
     nodes: NodeSet,
     /// The attempt or request that the side shows, or `None` if it shows neither.
     pub content: Option<&'a ChartContent>,
@@ -113,9 +113,11 @@ impl<'a> ChartBuilder<'a> {
         };
         let collector = self.tally().map(|shown| shown.tally.collector);
         let presumed = || {
-            self.cluster
-                .presumed_collector(self.side)
-                .filter(|_| self.content.is_none())
+            let nodes = self.cluster.presumed_collectors(self.side);
+            nodes
+                .iter()
+                .next()
+                .filter(|_| nodes.len() == 1 && self.content.is_none())
         };
         collector
             .or_else(contacted)
@@ -198,6 +200,10 @@ impl<'a> ChartBuilder<'a> {
                 msg!("flow.role.vacant", role = role)
             } else if self.flow.counting == Counting::EveryNode {
                 msg!("flow.role.every_node")
+            } else if self.content.is_none()
+                && self.cluster.presumed_collectors(self.side).len() > 1
+            {
+                text::collector_of_each_client(role, self.cluster.contacts(self.side))
             } else {
                 msg!("flow.role.any_node", role = role)
             };
@@ -212,7 +218,7 @@ impl<'a> ChartBuilder<'a> {
         let with_role = self
             .collector_role(id)
             .map(|role| msg!("flow.role", role = role, node = id));
-        let mut detail = match (node.status, self.vote()) {
+        let detail = match (node.status, self.vote()) {
             (NodeStatus::Down, _) => vec![msg!("stage.down")],
             (NodeStatus::Paused, _) => vec![msg!("stage.paused")],
             _ if node.is_byzantine() => vec![msg!("stage.equivocates")],
@@ -230,7 +236,7 @@ impl<'a> ChartBuilder<'a> {
         let mut title = Vec::from_iter(with_role);
         // At rest, the role of a node that has only been chosen for a request would look like leadership.
         if !has_leader && self.content.is_none() && !title.is_empty() && detail.is_empty() {
-            detail.push(msg!("flow.role.next_request"));
+            title.insert(0, msg!("flow.role.next", node = id, role = role));
         }
         // Without this, a node that has no role would seem to have taken over from the leader.
         if title.is_empty() && self.vote().is_some() && self.flow.counting == Counting::EveryNode {

@@ -1,11 +1,10 @@
 //! The contents of one flowchart, from its top row to its bottom row.
 
-use crate::stage::count::{Transit, Vote};
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::localized::LocalizedMsg;
 
 use crate::stage::ClusterView;
-use crate::stage::count::Count;
+use crate::stage::count::{Count, SeatRow, Transit, Vote};
 use crate::wording::{ResultText, Tone, Wordings};
 
 /// The flowchart of one side of a partition, or of the whole cluster.
@@ -91,6 +90,8 @@ pub enum Seats {
     },
     /// The seats of the count with this index in [`ClusterView::counts`](crate::stage::ClusterView::counts).
     Counted(usize),
+    /// The seats that the next request could fill after a fault, and those that it could not.
+    InReach(SeatRow),
 }
 
 /// The state of one of the steps listed beside a chart.
@@ -108,7 +109,7 @@ impl CountBox {
     pub fn count<'a>(&self, cluster: &'a ClusterView) -> Option<&'a Count> {
         match self.seats {
             Seats::Counted(index) => cluster.counts.get(index),
-            Seats::None | Seats::Empty { .. } => None,
+            Seats::None | Seats::Empty { .. } | Seats::InReach(_) => None,
         }
     }
 }

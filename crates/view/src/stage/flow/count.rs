@@ -8,6 +8,7 @@ use super::builder::ChartBuilder;
 use super::content::Request;
 use super::voters::may_vote;
 use super::{CountBox, Seats, text};
+use crate::outcome::SideAvailability;
 use crate::stage::Layer;
 use crate::wording::{ResultText, Tone};
 
@@ -46,14 +47,10 @@ impl ChartBuilder<'_> {
         let is_read = self
             .request()
             .is_some_and(|request| matches!(request.outcome.command, Command::Read { .. }));
-        // Without a leader, the next count is that of an election.
-        let lacks_leader = self.scene().condition.is_some_and(|it| it.leader.is_none());
-        let threshold = if lacks_leader && self.flow.election_threshold.is_some() {
-            self.flow.election_threshold.as_ref()
-        } else if is_read {
+        let threshold = if is_read && !self.flow.awaits_election(self.scene()) {
             self.flow.read_threshold.as_ref()
         } else {
-            self.flow.write_threshold.as_ref()
+            self.flow.next_threshold(self.scene())
         };
         let (text, seats) = match threshold.filter(|it| usize::from(it.voters) <= replicas) {
             // Nothing is being counted, and nothing is wrong.
@@ -67,6 +64,17 @@ impl ChartBuilder<'_> {
             _ if self.is_without_vote() => (vec![msg!("flow.count.none_yet")], Seats::None),
             _ if self.flow.counting == Counting::Replies => (vec![msg!("tally.call")], Seats::None),
             Some(threshold) if result.text.is_empty() => threshold.question(),
+            // The number of nodes does not answer the question.
+            _ if self
+                .scene()
+                .shown_condition()
+                .is_some_and(|it| it.availability == SideAvailability::Unknown) =>
+            {
+                (Vec::new(), Seats::None)
+            }
+            Some(threshold) if let Some(row) = self.cluster.seats_in_reach(self.side) => {
+                (threshold.question().0, Seats::InReach(row))
+            }
             // Empty seats would seem to be the votes that have led to the result.
             Some(threshold) => (threshold.question().0, Seats::None),
             None if is_read && self.cluster.has_leader => {

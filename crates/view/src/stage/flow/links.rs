@@ -1,6 +1,6 @@
 //! The network links of a chart: which ones its edges stand for, and which ones are cut.
 
-use quorate_core::ids::{Endpoint, NodeId};
+use quorate_core::ids::{ClientId, Endpoint, NodeId, NodeSet};
 use quorate_core::msg;
 
 use super::Wordings;
@@ -31,33 +31,31 @@ impl ClusterView {
         named.into_iter().chain(counted).collect()
     }
 
-    /// Returns the node that collects the votes for the next request, if there is no leader, and the
-    /// user has chosen a node for it or cut links make it matter which node that is.
-    pub(super) fn presumed_collector(&self, side: usize) -> Option<NodeId> {
-        let can_take_request = |node: &NodeId| {
-            let mut clients = self.clients.iter();
-            self.sides[side].nodes.contains(*node)
-                && clients.any(|client| client.reachable.contains(*node))
-        };
-        let preferred = || self.cuts_within(side).next().and(self.next_contact(side));
-        let node = self
+    /// Returns the clients whose next request goes to a side, each with its node.
+    pub(super) fn contacts(&self, side: usize) -> impl Iterator<Item = (ClientId, NodeId)> {
+        let contacts = self.clients.iter().map(|it| (it.id, it.next_contact));
+        contacts.filter(move |(_, node)| self.sides[side].nodes.contains(*node))
+    }
+
+    /// Returns the nodes that collect the votes for the clients' next requests, if there is no leader, and the user has
+    /// chosen one or cut links make it matter which they are.
+    pub(super) fn presumed_collectors(&self, side: usize) -> NodeSet {
+        let nodes: NodeSet = self.contacts(side).map(|(_, node)| node).collect();
+        let is_chosen = self
             .spotlight
             .choice
             .recipient
-            .filter(can_take_request)
-            .or_else(preferred);
-        node.filter(|_| !self.has_leader)
+            .is_some_and(|it| nodes.contains(it));
+        if !self.has_leader && (is_chosen || self.cuts_within(side).next().is_some()) {
+            nodes
+        } else {
+            NodeSet::EMPTY
+        }
     }
 
     pub fn is_cut(&self, from: Endpoint, to: Endpoint) -> bool {
         let mut faults = self.faults.iter();
         faults.any(|fault| fault.cut && (fault.from, fault.to) == (from, to))
-    }
-
-    pub(super) fn next_contact(&self, side: usize) -> Option<NodeId> {
-        let nodes = self.sides.get(side)?.nodes;
-        let mut contacts = self.clients.iter().map(|client| client.next_contact);
-        contacts.find(|node| nodes.contains(*node))
     }
 
     /// Returns the cut links within a side, including those to clients that belong to no side. A link that is

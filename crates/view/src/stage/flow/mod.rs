@@ -18,6 +18,7 @@ mod chart;
 mod content;
 mod count;
 mod links;
+mod reach;
 mod routing;
 mod steps;
 mod text;
@@ -30,7 +31,7 @@ use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::view_model::{Counting, Phase, ProtocolInfo};
 use quorate_run::Run;
 
-use crate::spotlight::Spotlight;
+use crate::spotlight::{Scene, Spotlight};
 use crate::stage::ClusterView;
 use crate::stage::count::Count;
 use crate::wording::{Tone, Wordings};
@@ -86,6 +87,20 @@ impl FlowView {
 
     fn shown(&self, side: usize) -> Option<&ChartContent> {
         self.sides.get(side)?.as_ref()
+    }
+
+    /// Returns whether the next count of a side is an election with a quorum of its own.
+    fn awaits_election(&self, scene: &Scene) -> bool {
+        self.election_threshold.is_some() && scene.condition.is_some_and(|it| it.leader.is_none())
+    }
+
+    /// Returns what the next count of a side will need, unless that is a read.
+    fn next_threshold(&self, scene: &Scene) -> Option<&Threshold> {
+        if self.awaits_election(scene) {
+            self.election_threshold.as_ref()
+        } else {
+            self.write_threshold.as_ref()
+        }
     }
 
     fn step_of(&self, phase: Phase) -> Option<usize> {

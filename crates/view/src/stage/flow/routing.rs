@@ -86,10 +86,15 @@ impl ClusterView {
         if self.grid_width.is_some() || self.hidden_layers.holds_back(Layer::Counts) {
             routing.seats.clear();
         }
+        // One set of edges cannot stand for the links of several nodes.
+        let contact = self
+            .contacts(side)
+            .next()
+            .filter(|_| self.presumed_collectors(side).len() < 2);
         Some(Routing {
             collector,
             has_role: collector.is_some_and(|node| chart.collector_role(node).is_some()),
-            hub: collector.or_else(|| self.next_contact(side)),
+            hub: collector.or(contact.map(|(_, node)| node)),
             cut_off: chart.cut_off(),
             client: chart.request().map(|request| request.outcome.id.client),
             cuts: self.cuts_within(side).collect(),

@@ -1,7 +1,7 @@
 //! The words for a chart's count, rounds and edges.
 
 use quorate_core::i18n::TextKey;
-use quorate_core::ids::NodeId;
+use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::Response;
@@ -185,4 +185,16 @@ pub(super) fn replies_needed(count: u8) -> Wordings {
             msg!("flow.reply.needed.short", count = count),
         ],
     }
+}
+
+/// Names the node that each client would use, as in "coordinator: node 1 for A, node 3 for B".
+pub(super) fn collector_of_each_client(
+    role: TextKey,
+    contacts: impl Iterator<Item = (ClientId, NodeId)>,
+) -> LocalizedMsg {
+    let parts =
+        contacts.map(|(client, node)| msg!("flow.role.for_client", node = node, client = client));
+    let join = |first, second| msg!("stage.and", first = first, second = second);
+    let list = parts.reduce(join).expect("the side has clients");
+    msg!("flow.result.titled", title = role, result = list)
 }

@@ -14,7 +14,7 @@ use crate::spotlight::{QuorumSize, Spotlight};
 /// The quorum that a request will need.
 #[derive(Clone, PartialEq, Debug)]
 pub(super) struct Threshold {
-    quorum: Quorum,
+    pub quorum: Quorum,
     /// The number of nodes that may answer.
     pub voters: u8,
     /// Text key of the plural word for their answers.
