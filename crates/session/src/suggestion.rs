@@ -106,9 +106,9 @@ impl Suggestion {
         let has_commit = writes.iter().any(|write| is_committed(write, status));
         match (has_commit, has_failure) {
             (true, _) if !has_read_since_change(run) => Suggestion::Read(first_client(cluster)),
-            (true, true) => Suggestion::Lesson,
+            (true, true) if has_only_majority_survived(run, &writes) => Suggestion::Lesson,
             (false, true) => Suggestion::PartitionUnevenly,
-            (_, false) => Suggestion::Partition,
+            _ => Suggestion::Partition,
         }
     }
 
@@ -250,6 +250,19 @@ fn writes_during_last_cut(run: &Run) -> Option<Vec<RequestState>> {
         .take_while(|request| request.invoke_step >= steps.start)
         .filter(|request| request.command.is_write() && steps.contains(&request.invoke_step));
     Some(writes.collect())
+}
+
+/// Returns `true` if each of the `writes` has failed or was acknowledged before the last repair, and none has been
+/// made since. A read can then only find a value that was committed while the links were cut.
+fn has_only_majority_survived(run: &Run, writes: &[RequestState]) -> bool {
+    let repaired_at = fault_effects(run).last().map(|effect| effect.at);
+    let had_ended = |write: &RequestState| match write.answered {
+        Some((at, Response::Done { .. })) => Some(at) <= repaired_at,
+        Some((_, response)) => response == Response::Failed,
+        None => false,
+    };
+    let latest = run.requests().rfind(|request| request.command.is_write());
+    writes.iter().all(had_ended) && latest.as_ref() == writes.first()
 }
 
 /// Returns the requests that were made since the last fault or repair, newest first.
