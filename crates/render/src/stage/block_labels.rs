@@ -31,12 +31,7 @@ fn tag_offset(placement: &BlockPlacement) -> f64 {
 impl BlockTreePainter<'_> {
     pub(crate) fn draw_labels(&self) -> ShapeGroup {
         let mut group = ShapeGroup::new(GroupOwner::Stage, GroupKind::Caption);
-        // Skip blocks that are still growing or are shrinking at the edge.
-        let min_size = self.tree_layout.block_size * 0.8;
-        for (placement, block) in self
-            .blocks()
-            .filter(|(placement, _)| placement.size > min_size)
-        {
+        for (placement, block) in self.full_size_blocks() {
             if self.tree.confirmation_depth.is_none() && block.height > 0 {
                 self.draw_finality(placement, block, &mut group);
             }
@@ -49,6 +44,13 @@ impl BlockTreePainter<'_> {
             }
         }
         group
+    }
+
+    /// Returns the blocks that are neither still growing nor shrinking at the edge.
+    fn full_size_blocks(&self) -> impl Iterator<Item = (&BlockPlacement, &BlockView)> {
+        let min_size = self.tree_layout.block_size * 0.8;
+        self.blocks()
+            .filter(move |(placement, _)| placement.size > min_size)
     }
 
     /// Returns whether `block` is labeled as the end of the longest of several rival chains. It is not if a
@@ -234,7 +236,13 @@ impl BlockTreePainter<'_> {
             let is_final = tips.into_iter().any(|tip| tip.confirmed >= block.height);
             return (!is_final).then(|| vec![t(self.lang, key!("blocks.not_final")).to_owned()]);
         }
-        let tip_height = tips.into_iter().map(|tip| tip.height).max()?;
+        // The number must match the blocks that can be counted on the stage.
+        let is_grown =
+            |it: &&BlockView| self.full_size_blocks().any(|(_, other)| other.id == it.id);
+        let grown = tips
+            .into_iter()
+            .filter_map(|tip| self.tree.ancestors(tip.id).find(is_grown));
+        let tip_height = grown.map(|tip| tip.height).max()?;
         let count = tip_height + 1 - block.height;
         let full = render(&msg!("blocks.confirmed", count = count), self.lang);
         Some(vec![full, format!("{count}×")])
