@@ -10,6 +10,8 @@ use quorate_protocol_api::view_model::{QuorumState, TallyView};
 use quorate_run::Run;
 use quorate_run::record::TallyRecord;
 
+use super::Candidacy;
+
 /// The latest tally of an attempt, with its outcome.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Attempt {
@@ -23,6 +25,7 @@ pub struct Attempt {
     pub shortfall_name: TextKey,
     /// The yes voters in the order in which they were counted.
     pub arrivals: Vec<NodeId>,
+    pub candidacy: Option<Candidacy>,
     /// In Paxos, the promises that allowed the proposer to ask for these acceptances.
     pub promises: Option<Box<Attempt>>,
     /// Other nodes' tallies for the same value in the same slot and term.

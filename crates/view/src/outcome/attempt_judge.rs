@@ -44,6 +44,7 @@ impl<'a> Judge<'a> {
         let promises = self.promises(tally);
         Attempt {
             outcome: self.attempt_outcome(&attempt, request, nearby),
+            candidacy: self.candidacy(&attempt),
             view: attempt,
             side: 0,
             is_collector_deposed: run.successor_of(tally).is_some(),

@@ -5,10 +5,10 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::Command;
 use quorate_protocol_api::MessageBody;
 use quorate_protocol_api::inspect::Inspect as _;
-use quorate_protocol_api::tally::Tally;
+use quorate_protocol_api::tally::{Subject, Tally, VoteKind};
 use quorate_protocol_api::view_model::{MessageKind, TallyView};
-use quorate_run::Run;
 use quorate_run::record::{RecordedMessage, TallyRecord};
+use quorate_run::{Run, WriteFate};
 
 use crate::facts::messages::{arrival_in, message_kind};
 use crate::facts::rules::step_rules;
@@ -29,6 +29,8 @@ pub enum NoVoteCause {
     Rule(TextKey),
     /// The voter has rejected nothing, but has given its only vote to this rival.
     Rival(Command),
+    /// The voter had given its only vote in the slot to this write, which has failed since.
+    Spent(Command),
 }
 
 impl NoVote {
@@ -49,6 +51,10 @@ impl NoVote {
             let cause = NoVoteCause::Rival(rival);
             return Some(NoVote { node, cause });
         }
+        if let Some(write) = spent_vote(run, attempt, node) {
+            let cause = NoVoteCause::Spent(write);
+            return Some(NoVote { node, cause });
+        }
         // Finding the rule replays part of the run.
         let reason = message.refusal.get_or_init(|| {
             let decisions = step_rules(run, message.send_step)?.decisions;
@@ -61,6 +67,27 @@ impl NoVote {
             cause: NoVoteCause::Rule((*reason)?),
         })
     }
+}
+
+/// Returns the discarded write for which `node` has voted in the slot and the term of `attempt`.
+fn spent_vote(run: &Run, attempt: &TallyView, node: NodeId) -> Option<Command> {
+    let own = attempt.tally.subject;
+    let Subject::Value {
+        kind: VoteKind::Vote,
+        ..
+    } = own
+    else {
+        return None;
+    };
+    let mut discarded = run
+        .recent_requests()
+        .filter(|it| it.write_fate() == Some(WriteFate::Discarded));
+    discarded.find_map(|write| {
+        let earlier = run.tally_for(write.id)?.tally;
+        let is_same_vote =
+            (earlier.subject.slot(), earlier.subject.term()) == (own.slot(), own.term());
+        (is_same_vote && earlier.yes.contains(node)).then_some(write.command)
+    })
 }
 
 /// Returns the step in which a node has cast its yes vote in an attempt.

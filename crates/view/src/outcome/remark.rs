@@ -1,16 +1,19 @@
 //! Further facts about a write, without which the screen would mislead.
 
+use std::collections::BTreeSet;
+
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
-use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::inspect::Inspect as _;
-use quorate_run::{Run, WriteFate, WritePosition};
+use quorate_protocol_api::{MessageBody, Protocol as _};
+use quorate_run::{RequestState, Run, WriteFate, WritePosition};
 
 use super::doubt::latest_key;
 use super::order::{committed_position, has_single_order, response_step, successors};
-use super::{Answer, RequestOutcome};
+use super::{Absence, Answer, Reason, RequestOutcome};
+use crate::facts::messages::messages_since;
 
 /// Something that the status adds about a write, because the nodes' values alone would mislead.
 #[derive(Clone, PartialEq, Debug)]
@@ -27,6 +30,10 @@ pub enum WriteRemark {
     Overwritten { write: Command, latest: Command },
     /// `write` was waiting at the last fault or repair, and has been refused since for the protocol's `reason`.
     Refused { write: Command, reason: TextKey },
+    /// The write was waiting at the last fault or repair, and a new leader's no-op has taken its slot since.
+    Displaced(Command),
+    /// Only `collector` has sent a committed write out, so the `nodes` without a link to it have missed the write.
+    NotRelayed { collector: NodeId, nodes: NodeSet },
     /// Only the `voters` count for `write`, since the other replicas have dropped out of the set with this `name`.
     FewerVoters {
         write: Command,
@@ -50,9 +57,16 @@ impl WriteRemark {
         })
     }
 
-    /// Reports the latest write, if it has ended without effect since the last fault or repair.
+    /// Reports a write that a client's card shows, and that has ended without effect since the last fault or repair.
     pub(crate) fn recent_discard(run: &Run) -> Option<WriteRemark> {
-        let request = run.requests().next_back()?;
+        let mut clients = BTreeSet::new();
+        let mut latest = run
+            .recent_requests()
+            .filter(|it| clients.insert(it.id.client));
+        latest.find_map(|request| WriteRemark::discard(run, request))
+    }
+
+    fn discard(run: &Run, request: RequestState) -> Option<WriteRemark> {
         let record = request.fate?;
         let fault_step = run.cursor().faults.last_change?.step;
         let was_waiting = response_step(run, &request).is_none_or(|step| step > fault_step);
@@ -62,6 +76,9 @@ impl WriteRemark {
         }
         let (client, write) = (request.id.client, request.command);
         match (Answer::of_request(&request), write) {
+            (Some(Answer::Failed), _) if record.replaced_by == Some(Command::Noop) => {
+                Some(WriteRemark::Displaced(write))
+            }
             (Some(Answer::Failed), Command::Write { .. }) if was_waiting => {
                 let reason = run.protocol().info().refusal_reason?;
                 Some(WriteRemark::Refused { write, reason })
@@ -106,6 +123,33 @@ impl WriteRemark {
             }
             _ => None,
         }
+    }
+
+    /// Reports the nodes that lack a committed write, although they have links to nodes that hold it.
+    pub(crate) fn not_relayed(run: &Run, request: &RequestOutcome) -> Option<WriteRemark> {
+        let Some(Reason::DidWithout {
+            absence: Absence::Unlinked,
+            ..
+        }) = request.reason
+        else {
+            return None;
+        };
+        let tally = &request.attempt.as_ref()?.tally;
+        let (collector, faults) = (tally.collector, run.cursor().world.fault_state());
+        let lacking = tally
+            .voters
+            .difference(run.fate(request.id)?.holders)
+            .iter();
+        let nodes: NodeSet = lacking
+            .filter(|node| faults.cut_links.contains(collector.into(), (*node).into()))
+            .collect();
+        let is_relayed = messages_since(run, request.invoke_step).any(|message| {
+            message.key.from != collector.into()
+                && message.key.to != collector.into()
+                && matches!(&message.body, MessageBody::Protocol(body)
+                    if run.protocol().command_in(body) == Some(request.command))
+        });
+        (!nodes.is_empty() && !is_relayed).then_some(WriteRemark::NotRelayed { collector, nodes })
     }
 
     /// Reports that only some replicas vote on `request`. That explains a count such as "2 of 2 acks" in a

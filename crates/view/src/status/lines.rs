@@ -119,7 +119,7 @@ fn scene_line(
             obstacle.or_else(|| Some(request_line(request)))
         }
         Topic::Vote if let Some(condition) = scene.winner.and(scene.condition) => {
-            let election = spotlight.first_attempt(side)?.view.clone();
+            let election = spotlight.first_attempt(side)?.clone();
             Some(StatusLine::Elected {
                 election,
                 condition,

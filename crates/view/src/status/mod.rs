@@ -23,7 +23,6 @@ use last_fault::LastFault;
 pub use liars::ToldLies;
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_protocol_api::view_model::TallyView;
 use quorate_run::outlook::Doubt;
 use quorate_run::record::Misreport;
 use quorate_run::{PropertyState, PropertyStatus, Run};
@@ -76,7 +75,7 @@ pub enum StatusLine {
     Condition(Condition),
     /// The state of a side that has elected a leader since the last fault or repair.
     Elected {
-        election: TallyView,
+        election: Attempt,
         condition: Condition,
     },
     /// There are three or more sides, and none of them has a quorum.

@@ -44,6 +44,9 @@ pub(super) fn remarks(run: &Run, cluster: &ClusterView, lines: &[StatusLine]) ->
         lines
             .iter()
             .find_map(|line| WriteRemark::fewer_voters(run, line.request()?)),
+        lines
+            .iter()
+            .find_map(|line| WriteRemark::not_relayed(run, line.request()?)),
         WriteRemark::earlier_slot(run)
             .or_else(|| WriteRemark::overwritten(run))
             .filter(|_| cluster.load.is_none()),
@@ -107,7 +110,7 @@ fn unreported_outcome(run: &Run, lines: &[StatusLine]) -> Option<WriteRemark> {
     let is_about_cluster = |line: &StatusLine| {
         matches!(
             line,
-            StatusLine::Condition(_) | StatusLine::NoQuorumAnywhere
+            StatusLine::Condition(_) | StatusLine::Elected { .. } | StatusLine::NoQuorumAnywhere
         )
     };
     lines

@@ -91,10 +91,11 @@ impl Remark {
         match *self {
             Remark::Misreport(misreport) => describe_misreport(misreport),
             Remark::ReadQuorum(nodes) => msg!("status.read_quorum", nodes = nodes),
-            Remark::Write(ref remark) => remark.describe(),
+            Remark::Write(ref remark) => remark.describe(vocabulary),
             Remark::QuorumLost(ref condition) => describe_lost_quorum(condition),
             Remark::NoVote(NoVote { node, cause }) => match cause {
                 NoVoteCause::Rule(reason) => msg!("status.no_vote", node = node, reason = reason),
+                NoVoteCause::Spent(write) => msg!("status.spent_vote", node = node, write = write),
                 NoVoteCause::Rival(rival) => msg!("status.rival_vote", node = node, rival = rival),
             },
             Remark::StaleLeader(StaleLeader { node, successor }) => {

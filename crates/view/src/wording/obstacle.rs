@@ -2,6 +2,7 @@
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
+use quorate_core::op::Command;
 use quorate_run::outlook::{Doubt, Electorate, Obstacle, QuorumShortage};
 
 use super::votes::{counted_part, describe_votes, shortfall_reason};
@@ -36,6 +37,9 @@ pub(super) fn describe_discard(
         DiscardCause::Replaced(winner) if winner.is_write() => {
             let other = request_name(winner);
             msg!("status.discarded.replaced", other = other)
+        }
+        DiscardCause::Replaced(Command::Noop) => {
+            msg!("status.discarded.by_no_op", role = vocabulary.leader)
         }
         DiscardCause::Replaced(_) => msg!("status.discarded.displaced"),
         DiscardCause::Undelivered(to) => {
@@ -122,10 +126,8 @@ fn describe_shortage(
             msg!("status.reachable.replicas", count = count, total = total)
         }
     };
-    // A majority would seem to be enough.
-    let is_majority = count > shortage.voters.len() / 2;
     match tense {
-        Tense::Present if let Some(needed) = shortage.needed.filter(|_| is_majority) => {
+        Tense::Present if let Some(needed) = shortage.needed => {
             msg!(
                 "status.too_few_nodes.needed",
                 request = request,

@@ -67,15 +67,27 @@ impl RequestOutcome {
                     )
                 }
             }
-            Reason::WaitedFor(nodes) => {
+            Reason::WaitedFor {
+                nodes,
+                were_stopped,
+            } => {
                 threshold(tally?)?;
                 let votes = describe_votes(tally?);
-                msg!(
-                    "reason.waited_for",
-                    request = request,
-                    nodes = nodes,
-                    votes = votes
-                )
+                if were_stopped {
+                    msg!(
+                        "reason.waited_for",
+                        request = request,
+                        nodes = nodes,
+                        votes = votes
+                    )
+                } else {
+                    msg!(
+                        "reason.waited_for.link",
+                        request = request,
+                        nodes = nodes,
+                        votes = votes
+                    )
+                }
             }
             Reason::OthersAbsent(absence, count) => {
                 describe_missing(describe_absence(absence, count), tally?, request)?
@@ -314,7 +326,7 @@ impl Contrast {
 }
 
 impl WriteRemark {
-    pub(crate) fn describe(&self) -> LocalizedMsg {
+    pub(crate) fn describe(&self, vocabulary: &Vocabulary) -> LocalizedMsg {
         match *self {
             WriteRemark::Chosen {
                 command,
@@ -332,6 +344,14 @@ impl WriteRemark {
             }
             WriteRemark::Refused { write, reason } => {
                 msg!("status.refused_since", write = write, reason = reason)
+            }
+            WriteRemark::Displaced(write) => msg!(
+                "status.displaced_since",
+                write = write,
+                role = vocabulary.leader
+            ),
+            WriteRemark::NotRelayed { collector, nodes } => {
+                msg!("status.not_relayed", nodes = nodes, collector = collector)
             }
             WriteRemark::FewerVoters {
                 write,

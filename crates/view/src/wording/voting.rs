@@ -9,7 +9,7 @@ use quorate_protocol_api::view_model::TallyView;
 
 use super::votes::{counted_part, describe_votes, quorum_name, threshold, vote_unit};
 use super::{Clause, Statement, Vocabulary, request_name};
-use crate::outcome::{Attempt, AttemptOutcome, AttemptState, Severity};
+use crate::outcome::{Attempt, AttemptOutcome, AttemptState, Candidacy, Severity};
 
 /// Names the phase of a vote, and gives its count.
 pub(crate) fn describe_phase(view: &TallyView, vocabulary: &Vocabulary) -> Statement {
@@ -53,7 +53,7 @@ pub(crate) fn describe_count(view: &TallyView, vocabulary: &Vocabulary) -> Local
 }
 
 /// Says that a node has become the leader.
-pub(crate) fn describe_election(election: &TallyView, vocabulary: &Vocabulary) -> Clause {
+pub(crate) fn describe_election(election: &Attempt, vocabulary: &Vocabulary) -> Clause {
     let tally = &election.tally;
     let (node, votes, role) = (tally.collector, describe_votes(tally), vocabulary.leader);
     let (lead, body) = match tally.subject {
@@ -70,12 +70,7 @@ pub(crate) fn describe_election(election: &TallyView, vocabulary: &Vocabulary) -
         ),
         _ => (
             msg!("sentence.elected"),
-            msg!(
-                "sentence.elected.body",
-                node = node,
-                votes = votes,
-                role = role
-            ),
+            describe_victory(election, vocabulary),
         ),
     };
     Clause {
@@ -85,9 +80,62 @@ pub(crate) fn describe_election(election: &TallyView, vocabulary: &Vocabulary) -
     }
 }
 
+fn describe_victory(election: &Attempt, vocabulary: &Vocabulary) -> LocalizedMsg {
+    let tally = &election.tally;
+    let (node, votes, role) = (tally.collector, describe_votes(tally), vocabulary.leader);
+    match election.candidacy {
+        Some(Candidacy {
+            unheard_leader: Some(leader),
+            ..
+        }) => {
+            msg!(
+                "sentence.elected.deposing",
+                node = node,
+                leader = leader,
+                votes = votes,
+                role = role
+            )
+        }
+        Some(Candidacy { rivals, .. }) if !rivals.is_empty() => {
+            msg!(
+                "sentence.elected.over_rivals",
+                node = node,
+                rivals = rivals,
+                votes = votes,
+                role = role
+            )
+        }
+        _ => msg!(
+            "sentence.elected.body",
+            node = node,
+            votes = votes,
+            role = role
+        ),
+    }
+}
+
+/// Says which nodes have timed out and now need votes, or returns `None` unless the election is like that.
+fn describe_campaign(election: &Attempt, vocabulary: &Vocabulary) -> Option<LocalizedMsg> {
+    let tally = &election.tally;
+    let candidacy = election
+        .candidacy
+        .filter(|_| tally.is_short() && election.can_succeed())?;
+    let (count, total) = threshold(tally)?;
+    Some(msg!(
+        "sentence.campaigns",
+        nodes = candidacy.rivals.with(tally.collector),
+        count = count,
+        total = total,
+        role = vocabulary.leader
+    ))
+}
+
 /// Describes an attempt that no client asked for, such as an election. If a candidate cannot win, the text
 /// says why, since there may be a working leader at the same time.
 pub(crate) fn describe_internal_vote(view: &Attempt, vocabulary: &Vocabulary) -> LocalizedMsg {
+    if let Some(campaign) = describe_campaign(view, vocabulary) {
+        return campaign;
+    }
     let (tally, need) = (&view.tally, describe_vote(view, None, vocabulary));
     if view.can_succeed() || !tally.subject.is_election() || !tally.refusers().is_empty() {
         return need;

@@ -164,7 +164,10 @@ fn observers_are_not_counted_as_progress_toward_a_quorum() {
     let mut run = open(&scenario).expect("the scenario is valid");
     wait(&mut run, 20_000);
     let lines = lines(&run);
-    assert_eq!(lines, ["Blocked. x = 9 has only 1 voting node available."]);
+    assert_eq!(
+        lines,
+        ["Blocked. x = 9 has only 1 voting node available, but 2 are needed."]
+    );
 }
 
 #[test]

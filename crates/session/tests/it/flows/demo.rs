@@ -229,6 +229,7 @@ fn run_demo(protocol: &'static str, leader_side: Side, write_order: [Side; 2]) {
         "only 3 of 7",
         "only 3 nodes",
         "has lost its place",
+        "a no-op in its place",
         "No node has stored",
     ];
     assert_matches!(lines[..], [first, second]

@@ -34,8 +34,12 @@ pub enum Reason {
         /// Whether the quorum needed the vote of every remaining voter.
         is_just_enough: bool,
     },
-    /// The write had no quorum until these nodes came back and voted.
-    WaitedFor(NodeSet),
+    /// The write had no quorum until these nodes could be reached again, and voted.
+    WaitedFor {
+        nodes: NodeSet,
+        /// Whether all of them had crashed or were paused, and not only cut off.
+        were_stopped: bool,
+    },
     /// All voters that have not voted yes are absent because of this kind of fault. The second field is their
     /// number.
     OthersAbsent(Absence, u8),
@@ -122,7 +126,7 @@ impl Reason {
             self,
             Reason::DidNotWait(_)
                 | Reason::DidWithout { .. }
-                | Reason::WaitedFor(_)
+                | Reason::WaitedFor { .. }
                 | Reason::OthersAbsent(..)
                 | Reason::Contested(_)
                 | Reason::LeaseExpired

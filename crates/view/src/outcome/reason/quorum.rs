@@ -34,7 +34,10 @@ pub(super) fn course(run: &Run, request: &RequestState, quorum: &TallyView) -> O
         let returned = absent(&rescue.before).intersection(tally.yes);
         let awaited: NodeSet = returned.iter().filter(has_voted_since).collect();
         let were_needed = !tally.is_quorum(tally.yes.difference(awaited));
-        return were_needed.then_some(Reason::WaitedFor(awaited));
+        return were_needed.then_some(Reason::WaitedFor {
+            nodes: awaited,
+            were_stopped: awaited.difference(rescue.before.stopped()).is_empty(),
+        });
     }
 
     // A collector that counts only the replies decides at its timeout, and so has waited for everyone.
