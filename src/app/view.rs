@@ -189,7 +189,6 @@ impl App {
                 .pointer()
                 .draft()
                 .filter(|_| pane == active.selected_pane()),
-            are_transient: session.view() == View::Present,
             filled: session.filled_button(),
         });
         let timeout = active.hold().and_then(|hold| hold.timeout);

@@ -16,8 +16,6 @@ use crate::context::{Button, use_app_context};
 const MOUSE_HEIGHT_PX: f64 = 30.0;
 const TOUCH_HEIGHT_PX: f64 = 44.0;
 const FONT_SIZE_PX: f64 = 14.0;
-/// The query under which presentation.css hides the buttons.
-const HOVER_QUERY: &str = "(hover: hover)";
 
 /// The requests that every client offers.
 #[derive(Clone, Copy, PartialEq)]
@@ -29,8 +27,6 @@ pub struct ClientRequests {
     pub can_choose_replicas: bool,
     /// The request whose replicas are being chosen.
     pub draft: Option<RequestDraft>,
-    /// The buttons are hidden while the pointer rests.
-    pub are_transient: bool,
     pub filled: FilledButton,
 }
 
@@ -43,13 +39,6 @@ pub(super) fn button_height_px() -> f64 {
     }
 }
 
-impl ClientRequests {
-    /// Returns whether the buttons float beside their cards. Without a mouse, they are never hidden.
-    pub(super) fn are_floating(self) -> bool {
-        self.are_transient && prefs::media_matches(HOVER_QUERY)
-    }
-}
-
 #[derive(PartialEq, Properties)]
 pub(super) struct ClientButtonsProps {
     pub client: ClientId,
@@ -59,7 +48,6 @@ pub(super) struct ClientButtonsProps {
     /// Whether the client's request can only time out, unless the user repairs something.
     pub is_held: bool,
     pub has_two_rows: bool,
-    pub covers_card: bool,
     /// The stage's pixels per unit, with which the text grows.
     pub scale: f64,
 }
@@ -96,8 +84,7 @@ pub(super) fn ClientButtons(props: &ClientButtonsProps) -> Html {
         "client-buttons",
         requests.can_choose_replicas.then_some("with-replicas"),
         props.is_held.then_some("held"),
-        props.has_two_rows.then_some("two-rows"),
-        props.covers_card.then_some("covers-card")
+        props.has_two_rows.then_some("two-rows")
     );
     let fill = |button| classes!((requests.filled == button).then_some("primary"));
     let fill_first = |button| classes!(fill(button), fill(FilledButton::FirstOfEachClient));

@@ -25,10 +25,8 @@ const DEFAULT_SIZE: (f64, f64) = (888.0, 431.0);
 fn viewport(props: &StageViewProps, width: f64, height: f64) -> Viewport {
     let mut viewport = Viewport::from_pixels(width, height);
     viewport.has_unused_clients = props.has_unused_clients;
-    match props.requests {
-        Some(requests) if requests.are_floating() => viewport.has_floating_buttons = true,
-        Some(_) => viewport = viewport.with_client_buttons(button_height_px()),
-        None => {}
+    if props.requests.is_some() {
+        viewport = viewport.with_client_buttons(button_height_px());
     }
     viewport
 }

@@ -228,7 +228,7 @@ fn controls(props: &StageViewProps, layout: &Rc<StageLayout>) -> Html {
         let is_held = props.held_client == Some(client.id) && layout.time_out_button().is_none();
         Some(html! {
             <ClientButtons key={client.id.0} client={client.id} {requests} {bounds} {is_held} scale={layout.viewport.scale}
-                has_two_rows={layout.has_two_button_rows(client.id)} covers_card={layout.are_buttons_on_card(client.id)} />
+                has_two_rows={layout.has_two_button_rows(client.id)} />
         })
     });
     html! {

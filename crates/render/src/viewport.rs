@@ -16,8 +16,6 @@ pub struct Viewport {
     pub client_button_height: f64,
     /// Write and Read each have a second button, which chooses the replicas.
     pub has_replica_buttons: bool,
-    /// The clients' buttons come and go, so they float beside their cards and have no room reserved.
-    pub has_floating_buttons: bool,
     /// Whether to draw the clients that the scenario never uses, so that the user can send
     /// requests from them.
     pub has_unused_clients: bool,
@@ -50,7 +48,6 @@ impl Viewport {
             scale,
             client_button_height: 0.0,
             has_replica_buttons: false,
-            has_floating_buttons: false,
             has_unused_clients: false,
         }
     }

@@ -29,7 +29,6 @@ pub const STAGE_VIEWPORT: Viewport = Viewport {
     scale: 1.0,
     client_button_height: 0.0,
     has_replica_buttons: false,
-    has_floating_buttons: false,
     has_unused_clients: false,
 };
 

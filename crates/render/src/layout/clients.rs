@@ -1,14 +1,14 @@
 //! Places clients. The first two or three of a group get a *card*, a box with two lines of text, and the rest
 //! get a *chip*, a box with one line.
 //!
-//! The Write and Read buttons are HTML elements laid over the stage. A card reserves room for them, unless
-//! they are hidden most of the time, in which case they float beside it. The **Let it time out** button is
-//! always inside the card, so that it covers nothing. It replaces the other buttons, or else some text.
+//! The Write and Read buttons are HTML elements laid over the stage, and a card reserves room for them. The
+//! **Let it time out** button is inside the card too, so that it covers nothing. It replaces the other
+//! buttons, or else some text.
 
 use quorate_core::ids::ClientId;
 
 use super::{GAP, StageLayout};
-use crate::geometry::{Rect, point};
+use crate::geometry::Rect;
 use crate::viewport::Viewport;
 
 /// The height of a card's two lines of text.
@@ -27,8 +27,6 @@ pub(super) const MIN_WIDE_CARD_WIDTH: f64 = MIN_TEXT_WIDTH + BUTTONS_WIDTH;
 /// The width of Write, Read and their two buttons for choosing replicas, when in one row and in two rows.
 const REPLICA_BUTTONS_WIDTHS: (f64, f64) = (310.0, 170.0);
 const BUTTON_HEIGHT: f64 = 30.0;
-const FLOATING_BUTTON_HEIGHT: f64 = 22.0;
-const FLOATING_GAP: f64 = 3.0;
 const BUTTON_PADDING: f64 = 6.0;
 /// Chips become narrower than this only to fit into two rows.
 const PREFERRED_CHIP_WIDTH: f64 = 84.0;
@@ -48,9 +46,8 @@ impl Viewport {
         }
     }
 
-    /// Returns whether the cards have buttons, inside or beside them.
     pub(super) fn has_buttons(self) -> bool {
-        self.client_button_height > 0.0 || self.has_floating_buttons
+        self.client_button_height > 0.0
     }
 
     /// Returns the height of one button, or 0 if there are none.
@@ -93,7 +90,7 @@ impl Viewport {
 
     /// Returns the height of a card's buttons, with their padding.
     fn buttons_height(self, card_width: f64) -> f64 {
-        if self.client_button_height > 0.0 && self.has_two_button_rows(card_width) {
+        if self.has_buttons() && self.has_two_button_rows(card_width) {
             2.0 * (self.client_button_height - BUTTON_PADDING)
         } else {
             self.client_button_height
@@ -104,7 +101,7 @@ impl Viewport {
 /// Places `count` clients at the top of `area`. Cards are side by side if it is wide enough, and
 /// otherwise above one another as far as its height allows.
 pub(super) fn place_clients(viewport: Viewport, area: Rect, count: usize) -> Vec<Rect> {
-    let has_room_for_buttons = viewport.client_button_height > 0.0;
+    let has_room_for_buttons = viewport.has_buttons();
     let min_width = if has_room_for_buttons {
         MIN_CARD_WIDTH.max(viewport.min_buttons_width())
     } else {
@@ -200,67 +197,12 @@ impl StageLayout {
 
     /// Returns the bounds of a client's buttons in pixels, or `None` if it has none.
     pub fn client_buttons_px(&self, client: ClientId) -> Option<Rect> {
-        let area = if self.viewport.has_floating_buttons {
-            self.floating_buttons(client)?
-        } else {
-            self.client_areas(client)?.1?
-        };
+        let area = self.client_areas(client)?.1?;
         let scale = self.viewport.scale;
         Some(Rect::from_center(
             area.center() * scale,
             area.w * scale,
             area.h * scale,
         ))
-    }
-
-    /// Returns whether a client's floating buttons overlap its card, because there is no free
-    /// place beside it.
-    pub fn are_buttons_on_card(&self, client: ClientId) -> bool {
-        let card = self.clients.get(&client);
-        let places = card.filter(|_| self.viewport.has_floating_buttons);
-        let places = places.zip(self.floating_buttons(client));
-        places.is_some_and(|(card, buttons)| card.overlaps(buttons))
-    }
-
-    /// Returns a place next to a card where its buttons cover nothing that can be clicked, or else the
-    /// card itself.
-    pub(crate) fn floating_buttons(&self, client: ClientId) -> Option<Rect> {
-        let card = *self
-            .clients
-            .get(&client)
-            .filter(|card| card.h >= CARD_HEIGHT)?;
-        let rows = if self.has_two_button_rows(client) {
-            2.0
-        } else {
-            1.0
-        };
-        let w = self.viewport.min_buttons_width();
-        let h = rows * FLOATING_BUTTON_HEIGHT;
-        let sideways = (card.w + w) / 2.0 + FLOATING_GAP;
-        let offsets = [
-            point(sideways, 0.0),
-            point(-sideways, 0.0),
-            point(0.0, (card.h + h) / 2.0 + FLOATING_GAP),
-        ];
-        let region = self.common_region(client.into(), client.into());
-        let charts = self.flow.iter().flat_map(|flow| &flow.charts);
-        let boxes: Vec<Rect> = (self.clients.values().copied())
-            .chain(charts.map(|chart| chart.collector))
-            .chain(self.flow.iter().filter_map(|flow| flow.steps))
-            .chain(self.card_areas.iter().map(|area| area.bounds))
-            .chain(self.card_areas.iter().filter_map(|area| area.overflow))
-            .chain(self.client_line_bounds())
-            .collect();
-        let is_free = |place: &Rect| {
-            region.contains_rect(*place)
-                && !boxes.iter().any(|other| other.overlaps(*place))
-                && self
-                    .nodes
-                    .iter()
-                    .all(|disc| place.distance(disc.center) > disc.r)
-        };
-        let places = offsets.map(|offset| Rect::from_center(card.center() + offset, w, h));
-        let on_card = Rect::from_center(card.center(), w.min(card.w - GAP), h.min(card.h));
-        Some(places.into_iter().find(is_free).unwrap_or(on_card))
     }
 }

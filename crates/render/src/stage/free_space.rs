@@ -46,16 +46,11 @@ impl FreeSpace {
             let shapes = group.shapes.iter();
             shapes.filter_map(|shape| covered_area(shape, group.kind))
         });
-        let floating = layout
-            .clients
-            .keys()
-            .filter(|_| layout.viewport.has_floating_buttons);
-        let buttons = floating.filter_map(|client| layout.floating_buttons(*client));
         let lines = layout.client_line_bounds();
         FreeSpace {
             stage: layout.viewport.bounds().inflate(-CLEARANCE),
             min_height: layout.viewport.button_height(),
-            taken: marks.chain(buttons).chain(lines).collect(),
+            taken: marks.chain(lines).collect(),
         }
     }
 

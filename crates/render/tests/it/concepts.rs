@@ -230,69 +230,6 @@ fn unused_client_is_left_out_until_the_user_takes_over() {
     assert_eq!(drawn(&run, laptop()), [0, 1, 2].map(ClientId));
 }
 
-#[test]
-fn floating_buttons_move_nothing_and_cover_no_other_node_or_client() {
-    let projector = Viewport::from_pixels(1152.0, 880.0);
-    let floating = Viewport {
-        has_floating_buttons: true,
-        ..projector
-    };
-    for id in [
-        "vote-partition",
-        "register-stale-read",
-        "blockchain-partition",
-    ] {
-        let mut run = example(id);
-        for at in [0, 3_000] {
-            run.advance_to(millis(at));
-            let cluster = cluster_view(&run);
-            for arrangement in [Arrangement::Ring, Arrangement::Flow] {
-                let [plain, layout] = [projector, floating].map(|viewport| {
-                    StageLayout::for_cluster(viewport, arrangement, &cluster, true)
-                });
-                assert_eq!(
-                    (&plain.clients, &plain.nodes),
-                    (&layout.clients, &layout.nodes)
-                );
-                for client in layout.clients.keys() {
-                    let buttons = layout
-                        .client_buttons_px(*client)
-                        .expect("a card has buttons");
-                    let covers = |center| buttons.contains(center * projector.scale);
-                    let others = layout.clients.iter().filter(|(other, _)| *other != client);
-                    let mut centers = (others.map(|(_, card)| card.center()))
-                        .chain(layout.nodes.iter().map(|disc| disc.center));
-                    assert!(!centers.any(covers), "{id} at {at} in {arrangement:?}");
-                }
-            }
-        }
-    }
-}
-
-#[test]
-fn floating_buttons_cover_no_label_of_a_flowchart() {
-    let viewport = Viewport {
-        has_floating_buttons: true,
-        ..Viewport::from_pixels(820.0, 512.0)
-    };
-    let mut run = example("vote-partition");
-    for at in (0..3_000).step_by(100) {
-        run.advance_to(millis(at));
-        let cluster = cluster_view(&run);
-        let layout = StageLayout::for_cluster(viewport, Arrangement::Flow, &cluster, true);
-        let groups = StageFrame::draw(&run, &cluster, &layout, Lang::En).groups;
-        let shapes = groups.iter().flat_map(|group| &group.shapes);
-        let labels: Vec<_> = shapes.filter_map(Shape::text_bounds).collect();
-        for client in layout.clients.keys() {
-            let buttons = layout
-                .client_buttons_px(*client)
-                .expect("a card has buttons");
-            let mut centers = labels.iter().map(|label| label.center() * viewport.scale);
-            assert!(!centers.any(|center| buttons.contains(center)), "{at}");
-        }
-    }
-}
-
 /// The larger side leads by one block at 6.2 s. The chains are level at 5.3 s, and one after the heal.
 #[test]
 fn longest_chain_is_named_only_while_it_leads_a_rival() {
