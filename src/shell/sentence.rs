@@ -1,5 +1,6 @@
 //! The sentence above the stage, and the notices beside it.
 
+use gloo::timers::callback::Timeout;
 use quorate_core::i18n::{Lang, render};
 use quorate_core::key;
 use quorate_render::text_metrics::text_width;
@@ -7,7 +8,8 @@ use quorate_session::Intent;
 use quorate_session::toast::{Toast, ToastKind};
 use quorate_view::outcome::Severity;
 use quorate_view::status::{LineText, StatusText};
-use web_sys::Element;
+use wasm_bindgen::JsCast as _;
+use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
 use crate::context::{AppContext, Button, use_app_context};
@@ -24,6 +26,8 @@ const MAX_LINES: u8 = 6;
 const NOTE_SCALE: f64 = 0.85;
 /// The part of a line that words fill, given bold type and ragged ends.
 const LINE_FILL: f64 = 0.92;
+/// The elements that make room for a sentence that is higher than its box.
+const SENTENCE_OWNERS: &str = ".sentence-area, .side, .presentation-footer";
 
 /// The test ids of the lead and the body of each clause.
 const CLAUSE_TEST_IDS: [[&str; 2]; 3] = [
@@ -52,7 +56,7 @@ pub struct SentenceProps {
     pub narration: Option<Narration>,
 }
 
-/// A sentence in a box of fixed height. A long one gets smaller type, so that the stage never moves.
+/// A sentence in a box of fixed height. A long one gets smaller type, so that the stage stays in place.
 #[component]
 pub fn SentenceView(props: &SentenceProps) -> Html {
     let lang = use_app_context().lang;
@@ -63,15 +67,20 @@ pub fn SentenceView(props: &SentenceProps) -> Html {
     let scale = *use_memo(size, |size| {
         size.map_or(1.0, |_| font_scale(node.cast::<Element>().as_ref()))
     });
-    let line_count = size.map_or(1, |(width, height)| {
-        line_count(text, (width / scale, height / scale))
-    });
+    let lines_for = |text: &StatusText| {
+        size.map_or(1, |(width, height)| {
+            line_count(text, (width / scale, height / scale))
+        })
+    };
+    let line_count = lines_for(text);
+    let has_verdict_line = line_count == 2 && lines_for(&without_verdict(text)) == 1;
+    let paragraph = use_room_for_overflow(size.map(|(_, height)| height));
     let clauses = text.lines.iter().zip(CLAUSE_TEST_IDS);
     let narration = props.narration;
     html! {
-        <div class="sentence" ref={node} data-testid="status-line" data-kind={props.kind}
-            data-lines={line_count.to_string()}>
-            <p class={classes!(narration.filter(|it| it.is_outdated).map(|_| "outdated"))}
+        <div class={classes!("sentence", has_verdict_line.then_some("with-verdict-line"))} ref={node}
+            data-testid="status-line" data-kind={props.kind} data-lines={line_count.to_string()}>
+            <p ref={paragraph} class={classes!(narration.filter(|it| it.is_outdated).map(|_| "outdated"))}
                 lang={narration.map(|it| it.lang.tag())} aria-live={narration.map(|_| "polite")}
                 data-testid={narration.map(|_| "caption")}>
                 { for clauses.map(|(clause, test_ids)| clause_view(clause, test_ids, lang)) }
@@ -84,6 +93,38 @@ pub fn SentenceView(props: &SentenceProps) -> Html {
             </p>
         </div>
     }
+}
+
+/// Returns the reference for the text in a box of this height. If the reader's zoom or spacing makes the text
+/// higher, tells the style sheets how much room to add below the box.
+#[hook]
+fn use_room_for_overflow(box_height: Option<f64>) -> NodeRef {
+    let text = use_node_ref();
+    let heights = use_size(text.clone()).zip(box_height);
+    let overflow = heights.map_or(0.0, |((_, height), room)| (height - room).max(0.0));
+    use_effect_with((text.clone(), overflow), |(text, overflow)| {
+        let area = text
+            .cast::<Element>()
+            .and_then(|text| text.closest(SENTENCE_OWNERS).ok()?);
+        let value = format!("{overflow}px");
+        // The stage must not be resized while the browser is still reporting sizes.
+        let timer = Timeout::new(0, move || {
+            if let Some(area) = area {
+                let style = area.unchecked_into::<HtmlElement>().style();
+                style.set_property("--sentence-overflow", &value).ok();
+            }
+        });
+        move || drop(timer)
+    });
+    text
+}
+
+fn without_verdict(text: &StatusText) -> StatusText {
+    let mut rest = text.clone();
+    if let Some(first) = rest.lines.first_mut() {
+        first.headline.clear();
+    }
+    rest
 }
 
 /// Returns the fewest lines in which `text` fits a box of this size in pixels.

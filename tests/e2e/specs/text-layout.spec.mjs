@@ -2,6 +2,8 @@
 
 import {
   answerStep,
+  EXPLORE,
+  expectPartitions,
   openApp,
   pause,
   press,
@@ -9,6 +11,7 @@ import {
   switchLanguage,
   waitForStableLayout,
 } from "../support/app.mjs";
+import { LAPTOP, PHONE } from "../support/data.mjs";
 import { expect, SOAK, test } from "../support/fixtures.mjs";
 import { findObscuredContent } from "../support/layout.mjs";
 
@@ -76,5 +79,26 @@ for (const { name, details, viewports } of TIERS) {
       await press(page, "1", "k", "Escape");
       await expectNothingObscured(page, viewports, "node 1 down");
     });
+  });
+}
+
+for (const viewport of [LAPTOP, PHONE]) {
+  test(`wider text spacing makes room for the sentence at ${viewport.width} px`, async ({ page }) => {
+    await page.setViewportSize(viewport);
+    await openApp(page, EXPLORE);
+    await press(page, "s", "4", "5", "Enter");
+    await expectPartitions(page, "1 2 3|4 5");
+    const stageTop = async () => (await page.getByTestId("stage").boundingBox()).y;
+    const top = await stageTop();
+    await page.evaluate(() => {
+      const spacing = new CSSStyleSheet();
+      spacing.replaceSync(".sentence p { line-height: 2; letter-spacing: 0.12em; word-spacing: 0.16em; }");
+      document.adoptedStyleSheets.push(spacing);
+    });
+    await expect.poll(stageTop).toBeGreaterThan(top);
+    await waitForStableLayout(page);
+    const text = await page.locator(".sentence p").boundingBox();
+    expect(text.y + text.height).toBeLessThan((await stageTop()) + 1);
+    expect(await findObscuredContent(page)).toEqual([]);
   });
 }
