@@ -1,4 +1,4 @@
-//! The bar at the top of the page, or of a presentation.
+//! The bar at the top of the page, and the one bar of a presentation.
 
 use quorate_core::i18n::t;
 use quorate_core::key;
@@ -17,7 +17,7 @@ impl App {
         let session = &self.session;
         let view = self.session.view();
         if view == View::Present {
-            return self.presenter_bar();
+            return html! { if self.has_slide_layout() { { self.presenter_bar() } } };
         }
         let active = session.active_run();
         let chrome = active.constraints().chrome;
@@ -57,7 +57,7 @@ impl App {
     }
 
     /// Renders the controls for the protocol and the sizes of the selected run, if they are offered.
-    pub(super) fn cluster_controls(&self) -> Option<Html> {
+    fn cluster_controls(&self) -> Option<Html> {
         let sizes = self.offered_sizes()?;
         let focused = self.session.active_run().focused().panels();
         let running = RunningProtocol {
@@ -71,15 +71,18 @@ impl App {
         )
     }
 
-    /// Renders all controls of a presentation. They have a row of their own, so that they cover
-    /// nothing when they appear.
-    fn presenter_bar(&self) -> Html {
+    /// Renders all controls of a presentation, above a slide or else below the stage. They have a row of
+    /// their own, so that they cover nothing when they appear.
+    pub(super) fn presenter_bar(&self) -> Html {
         let session = &self.session;
         let lang = self.session.lang();
+        let is_below_stage = !self.has_slide_layout();
         html! {
-            <header class="presenter-bar" data-testid="presenter-bar">
+            <header class={classes!("presenter-bar", is_below_stage.then_some("control-bar"))}
+                data-testid="presenter-bar">
                 <h1 class="sr-only">{ session.run_name() }</h1>
                 { self.control_row() }
+                if is_below_stage { { self.cluster_controls().unwrap_or_else(|| self.presentation_position()) } }
                 <Button id="present-end" intent={Intent::View(View::Guided)}
                     hint={t(lang, key!("keys.end_presentation"))}>
                     { t(lang, key!("presentation.end")) }

@@ -20,8 +20,10 @@ use crate::widgets::icons::{Icon, outline_icon};
 impl App {
     /// Renders the bar, unless the view has its controls elsewhere or must not have any yet.
     pub(super) fn control_bar(&self) -> Option<Html> {
-        let session = &self.session;
-        (session.view() != View::Present && !session.is_link_locked())
+        if self.session.view() == View::Present {
+            return (!self.has_slide_layout()).then(|| self.presenter_bar());
+        }
+        (!self.session.is_link_locked())
             .then(|| html! { <div class="control-bar">{ self.control_row() }</div> })
     }
 
@@ -85,7 +87,7 @@ impl App {
             RowItem::new("playback", Priority::Pinned, play),
             step(forward),
         ];
-        if self.session.view() != View::Present {
+        if !self.has_slide_layout() {
             items.push(RowItem::new("time", Priority::Pinned, self.timeline_bar()));
         }
         items.push(RowItem::new("speed", Priority::Low, speed));
@@ -152,7 +154,7 @@ impl App {
             RowItem::new("legend", Priority::Rare, legend),
             RowItem::new("layouts", Priority::Low, layouts),
         ]);
-        if self.session.view() == View::Explore {
+        if self.has_details() {
             let details = RowItem::new("details", Priority::High, self.details_button());
             items.push(details.named(key!("panel.details"), self.named_controls()));
         }

@@ -266,6 +266,15 @@ pub(super) fn blur_control() {
     }
 }
 
+/// Blurs a control of the presenter's bar that was focused by a click. Only the keyboard's focus should keep
+/// the bar on screen.
+pub(super) fn blur_clicked_presenter_control() {
+    let clicked = document().query_selector(".presenter-bar :focus:not(:focus-visible)");
+    if let Ok(Some(_)) = clicked {
+        blur_control();
+    }
+}
+
 /// Focuses the stage if `target` is part of its drawing. A press there does not move the focus by itself.
 fn focus_enclosing_stage(target: &Element) {
     if target.tag_name() != "TEXTAREA"

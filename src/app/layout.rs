@@ -25,7 +25,10 @@ impl App {
         };
         add("replaying", active.replay_percent().is_some());
         add("with-tour", session.tour().is_some());
-        add("narrated", session.is_narrated());
+        add(
+            "narrated",
+            session.is_narrated() || self.presents_captions(),
+        );
         if self.parent.is_some() {
             add("embedded", true);
         } else {
@@ -41,6 +44,7 @@ impl App {
                 self.manual_view()
                     .is_some_and(|manual| manual.waiting.is_empty()),
             );
+            add("with-slide", self.has_slide_layout());
             add("pointer-active", is_pointer_active);
             add("blacked-out", session.presentation().blacked_out);
             add("with-menu", is_menu_open);
@@ -76,9 +80,9 @@ impl App {
         self.shown_panel().map(tab_id)
     }
 
-    /// Marks `<html>` during a presentation, which changes the root font size.
+    /// Marks `<html>` during a slide, which changes the root font size.
     pub(super) fn mark_document(&self) {
-        let is_presenting = self.session.view() == View::Present && self.parent.is_none();
-        dom::set_document_flag("data-presenting", is_presenting);
+        let has_slide = self.has_slide_layout() && self.parent.is_none();
+        dom::set_document_flag("data-slide", has_slide);
     }
 }

@@ -1,5 +1,8 @@
 //! The presentation on screen: its caption, its position, and controls that hide by themselves.
 //!
+//! A sandbox or an example keeps the layout of the Explore view, without its top bar. A slide has its controls
+//! above the stage, and its text below.
+//!
 //! A what-if run is a change that the presenter makes to a prepared run, such as killing a node or breaking a rule.
 
 use gloo::timers::callback::Timeout;
@@ -7,13 +10,14 @@ use js_sys::Date;
 use quorate_core::i18n::{render, with_fallback};
 use quorate_core::key;
 use quorate_session::{Intent, PresentIntent, View};
-use quorate_sim::scenario::file::Caption;
+use quorate_view::outcome::Severity;
+use quorate_view::status::{LineText, StatusText};
 use yew::prelude::*;
 
-use super::{App, Msg};
+use super::{App, Msg, focus};
 use crate::context::Button;
 use crate::plugin::Outlet;
-use crate::widgets::non_breaking;
+use crate::shell::{Narration, SentenceView};
 
 /// Presentation state, reset whenever the view changes.
 pub(super) struct PresentationMode {
@@ -47,6 +51,9 @@ impl App {
         if self.session.view() != View::Present {
             return false;
         }
+        if !active && self.session.open_menu().is_none() {
+            focus::blur_clicked_presenter_control();
+        }
         let scope = self.scope.clone();
         self.presentation.hide_timer = active.then(|| {
             Timeout::new(HIDE_DELAY_MS, move || {
@@ -56,23 +63,45 @@ impl App {
         std::mem::replace(&mut self.presentation.controls_visible, active) != active
     }
 
-    /// Renders the current caption of a prepared run, or its name before the first. Returns `None`
-    /// in a live demo, which shows its status instead.
-    pub(super) fn prepared_text(&self) -> Option<Html> {
-        let session = &self.session;
-        (!session.is_live_demo()).then(|| match session.caption() {
-            Some(caption) => self.presented_caption(&caption),
-            None => self.presented_text("slide-text", session.run_name().into()),
-        })
+    /// Returns `true` if the presentation is laid out as a slide, because it shows the extension's content or
+    /// is embedded in another page.
+    pub(super) fn has_slide_layout(&self) -> bool {
+        let constraints = self.session.active_run().constraints();
+        let is_slide = constraints.is_live_demo.is_some() || self.parent.is_some();
+        self.session.view() == View::Present && is_slide
     }
 
-    /// Renders a caption in place of the status.
-    fn presented_caption(&self, caption: &Caption) -> Html {
-        let (text, lang) = with_fallback(self.session.lang(), &caption.en, &caption.zh);
-        let class = self.session.is_caption_outdated().then_some("outdated");
-        self.presented_text(
-            "caption",
-            html! { <span {class} lang={lang.tag()}>{ non_breaking(text) }</span> },
+    /// Returns `true` if a prepared run is presented, whose captions take the place of its status.
+    pub(super) fn presents_captions(&self) -> bool {
+        self.session.view() == View::Present && !self.session.is_live_demo()
+    }
+
+    /// Renders the current caption of a prepared run, or its name before the first.
+    pub(super) fn presented_caption(&self) -> Option<Html> {
+        let session = &self.session;
+        if !self.presents_captions() {
+            return None;
+        }
+        let (name, caption) = (session.run_name(), session.caption());
+        let (text, lang) = match &caption {
+            Some(caption) => with_fallback(session.lang(), &caption.en, &caption.zh),
+            None => (name.as_str(), session.lang()),
+        };
+        let text = StatusText {
+            lines: vec![LineText {
+                severity: Severity::Neutral,
+                headline: String::new(),
+                body: text.to_owned(),
+            }],
+            remarks: None,
+            advice: None,
+        };
+        let narration = Narration {
+            lang,
+            is_outdated: session.is_caption_outdated(),
+        };
+        Some(
+            html! { <div class="sentence-row"><SentenceView {text} narration={Some(narration)} /></div> },
         )
     }
 
@@ -81,14 +110,10 @@ impl App {
         html! { <p class="slide-text" dir="auto" aria-live="polite" data-testid={test_id}><span>{ text }</span></p> }
     }
 
-    /// Renders the corner beside the status. It has the cluster's controls in a sandbox. Otherwise it
-    /// names the protocol and, in a prepared run, counts the steps.
-    pub(super) fn presentation_corner(&self) -> Html {
+    /// Names the protocol and, in a prepared run, counts the steps.
+    pub(super) fn presentation_position(&self) -> Html {
         let session = &self.session;
         let active = self.session.active_run();
-        if let Some(controls) = self.cluster_controls() {
-            return html! { <div class="presentation-corner">{ controls }</div> };
-        }
         let counter = html! {
             if !session.is_live_demo() {
                 <span class="step-counter" data-testid="step-counter">
@@ -103,7 +128,7 @@ impl App {
             && active.second().is_none()
             && !constraints.chrome.covers_stage;
         html! {
-            <div class="presentation-corner">
+            <div class="presentation-position">
                 if names_protocol {
                     <span class="presented-protocol" data-testid="presented-protocol">
                         { self.context().t(active.panels().protocol.name) }
@@ -114,13 +139,10 @@ impl App {
         }
     }
 
-    /// Returns `true` if the corner has the cluster's controls.
+    /// Returns `true` if the presenter's bar has the cluster's controls.
     pub(super) fn presents_sandbox(&self) -> bool {
         let session = &self.session;
-        let active = self.session.active_run();
-        session.view() == View::Present
-            && session.is_idle_sandbox()
-            && active.constraints().is_live_demo.is_none()
+        session.view() == View::Present && session.is_idle_sandbox() && !self.has_slide_layout()
     }
 
     pub(super) fn has_what_if_card(&self) -> bool {

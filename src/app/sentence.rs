@@ -14,12 +14,12 @@ impl App {
     /// Renders the row above the stage. Compared clusters have their sentences above their own stages.
     pub(super) fn sentence_area(&self) -> Html {
         let session = &self.session;
-        if session.view() == View::Present {
+        if self.has_slide_layout() {
             return Html::default();
         }
-        let sentence = html! {
-            if session.active_run().second().is_none() { { self.sentence(Pane::First) } }
-        };
+        let sentence = self.presented_caption().unwrap_or_else(|| {
+            html! { if session.active_run().second().is_none() { { self.sentence(Pane::First) } } }
+        });
         html! {
             <section class="sentence-area" aria-label={t(session.lang(), key!("status.label"))}>
                 { self.outlet(Outlet::Status, sentence) }
@@ -28,15 +28,15 @@ impl App {
         }
     }
 
-    /// Renders the text below the stage of a presentation: its caption, or else its sentences.
+    /// Renders the text below the stage of a slide: its caption, or else its sentences.
     pub(super) fn presentation_footer(&self) -> Html {
         let session = &self.session;
         html! {
-            if session.view() == View::Present {
+            if self.has_slide_layout() {
                 <section class="presentation-footer" aria-label={t(session.lang(), key!("status.label"))}>
-                    { self.outlet(Outlet::Status, self.prepared_text().unwrap_or_else(|| self.sentences())) }
+                    { self.outlet(Outlet::Status, self.presented_caption().unwrap_or_else(|| self.sentences())) }
                     { self.notices() }
-                    { self.presentation_corner() }
+                    { self.presentation_position() }
                 </section>
             }
         }
@@ -74,11 +74,11 @@ impl App {
         } else {
             sentence.status.kind().as_str()
         };
-        let has_details = session.view() == View::Explore && self.parent.is_none();
+        let offers_reasons = session.view() == View::Guided || self.parent.is_some();
         html! {
             <div class={classes!("sentence-row", sentence.is_alarm.then_some("alarm"))}>
                 <SentenceView text={sentence.text} {kind} {narration} />
-                if !has_details && !sentence.is_question {
+                if offers_reasons && !sentence.is_question {
                     <details class="status-reasons">
                         <summary data-testid="status-why">{ t(session.lang(), key!("status.why")) }</summary>
                         <div data-testid="status-reasons">{ self.full_status(pane) }</div>

@@ -28,6 +28,11 @@ impl App {
         self.session.shown_panel(self.is_wide_screen)
     }
 
+    /// Returns `true` if the side panel is **Details**, which has tabs and a button in the toolbar.
+    pub(super) fn has_details(&self) -> bool {
+        self.session.view() != View::Guided && !self.has_slide_layout()
+    }
+
     pub(super) fn side_panel(&self) -> Html {
         let Some(tab) = self.shown_panel() else {
             return html! { <aside hidden={true} /> };
@@ -40,12 +45,11 @@ impl App {
             Panel::Settings => self.settings_tab(),
             Panel::Extension(name, _) => self.outlet(Outlet::Panel(name), Html::default()),
         };
-        // The tabs are hidden for a panel of the extension, which takes the whole panel, and outside the Explore
-        // view.
-        let has_tabs = self.session.view() == View::Explore && !matches!(tab, Panel::Extension(..));
+        // A panel of the extension takes the whole side panel.
+        let has_tabs = self.has_details() && !matches!(tab, Panel::Extension(..));
         let default = self.session.active_run().constraints().chrome.panel;
         let is_part_of_scene = default == PanelDefault::Prepared(Some(tab))
-            || (self.session.view() == View::Present && tab == Panel::Sequence);
+            || (self.has_slide_layout() && tab == Panel::Sequence);
         let id = tab_id(tab);
         let side = self.session.active_run().selected_pane();
         html! {

@@ -3,7 +3,7 @@
 use quorate_core::i18n::t;
 use quorate_core::key;
 use quorate_session::download::{DownloadIntent, Part};
-use quorate_session::{Intent, MenuId, Pane, PendingTool, Selection, View};
+use quorate_session::{Intent, MenuId, Pane, PendingTool, Selection};
 use yew::prelude::*;
 
 use super::App;
@@ -124,6 +124,7 @@ impl App {
         if active.second().is_none() {
             return self.render_stage(Pane::First);
         }
+        let has_own_sentences = !self.has_slide_layout() && !self.presents_captions();
         let column = |pane: Pane| {
             let setup = || {
                 let [own, other] = [pane, pane.other()].map(|pane| {
@@ -148,7 +149,7 @@ impl App {
                             pressed={pane == active.selected_pane()}>
                             { name }
                         </Button>
-                        <div>if session.view() != View::Present { { self.sentence(pane) } }</div>
+                        <div>if has_own_sentences { { self.sentence(pane) } }</div>
                         { self.render_stage(pane) }
                     </section>
                 </PaneScope>

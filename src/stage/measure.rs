@@ -8,7 +8,7 @@ use wasm_bindgen::closure::Closure;
 use web_sys::{Element, ResizeObserver};
 use yew::prelude::*;
 
-/// Returns an element's font size relative to the default. It is larger in presentation mode.
+/// Returns an element's font size relative to the default. It is larger on a large screen.
 pub fn font_scale(element: Option<&Element>) -> f64 {
     const BASE_FONT_PX: f64 = 15.0;
     // Used before mounting and in server-side rendering.

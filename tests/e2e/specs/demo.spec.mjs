@@ -14,6 +14,7 @@ import {
   openApp,
   openExample,
   openModelChecker,
+  openTab,
   pause,
   press,
   setMaxSpeed,
@@ -194,10 +195,12 @@ test("a live presentation is large, shows its tools on demand and survives a ref
   await expect(page.getByTestId("cluster-nodes").filter({ visible: true })).toHaveValue("7");
 
   const widthShare = async (testId) => (await page.getByTestId(testId).boundingBox()).width / PROJECTOR.width;
-  expect(await widthShare("stage")).toBeCloseTo(0.6, 1);
-  expect(await widthShare("sequence")).toBeCloseTo(0.4, 1);
+  expect(await widthShare("stage")).toBe(1);
+  await press(page, "d");
+  await expect(page.getByTestId("sequence")).toBeVisible();
+  expect(await widthShare("sequence")).toBeGreaterThan(0.33);
   expect(await findSmallText(page.getByTestId("status-body"), 34)).toEqual([]);
-  expect(await findSmallText(page.getByTestId("run"), 22)).toEqual([]);
+  for (const testId of ["stage", "sequence"]) expect(await findSmallText(page.getByTestId(testId), 22)).toEqual([]);
   await expect(page.getByTestId("step-counter").or(page.getByTestId("caption"))).toHaveCount(0);
 
   const bar = page.getByTestId("presenter-bar");
@@ -225,11 +228,11 @@ test("a presentation shows the longest lines of the status in full", async ({ pa
   await page.getByTestId("write-A").click();
   await page.getByTestId("write-B").click();
   await page.getByTestId("hold-time-out").click();
-  await page.getByTestId("status-why").click();
-  await expectText(page.getByTestId("status-reasons"), /only 2 of 5.*no majority/);
+  await openTab(page, "check");
+  await expectText(page.getByTestId("full-status"), /only 2 of 5.*no majority/);
   await expectAccessible(page);
-  await page.getByTestId("status-why").click();
-  await expect(page.getByTestId("status-reasons")).toBeHidden();
+  await page.getByTestId("panel-close").click();
+  await expect(page.getByTestId("panel")).toBeHidden();
   for (const viewport of [PROJECTOR, LAPTOP, { width: 1024, height: 768 }]) {
     await page.setViewportSize(viewport);
     const defects = async () => (await findObscuredContent(page)).filter((defect) => /status|second/.test(defect));

@@ -105,8 +105,6 @@ fn only_a_run_without_prepared_words_is_a_live_demo() {
     let mut user = open_with_query(&[("view", "explore")]);
     user.dispatch(Intent::View(View::Present));
     assert!(user.session.is_live_demo());
-    let panel = user.session.shown_panel(false);
-    assert_eq!(panel, Some(quorate_session::Panel::Sequence));
     user.press_keys(&["PageDown"; 8]);
     assert!(user.session.toasts().latest().is_none());
 

@@ -24,7 +24,7 @@ impl Player {
         if self.active_run.constraints().chrome.covers_stage {
             None
         } else if key == "d" {
-            // Only the Explore view has tabs. Elsewhere, the key also closes the diagram.
+            // Outside the Explore view, the key also closes the diagram.
             let closes = self.view != View::Explore && self.panel() == Some(Panel::Sequence);
             Some(Intent::Panel((!closes).then_some(Panel::Sequence)))
         } else if key == "u" {

@@ -199,9 +199,9 @@ impl Player {
         self.side_panel.chosen_tab(self.active_run.selection())
     }
 
-    /// Returns the side panel's tab, or `None` if it is closed. The panel is open by default in a
-    /// presentation, and in the Explore view of a wide screen if the user has left it open, unless a
-    /// second stage or the extension needs the room.
+    /// Returns the side panel's tab, or `None` if it is closed. The panel is open by default in the
+    /// Explore view of a wide screen if the user has left it open, unless a second stage or the
+    /// extension needs the room.
     pub fn shown_panel(&self, is_wide_screen: bool) -> Option<Panel> {
         let active = &self.active_run;
         let default = match active.constraints().chrome.panel {
@@ -215,14 +215,8 @@ impl Player {
     }
 
     fn is_panel_open_by_default(&self, is_wide_screen: bool) -> bool {
-        let active = &self.active_run;
-        let has_room = active.second().is_none();
-        match self.view {
-            View::Guided => false,
-            View::Explore => has_room && is_wide_screen && self.preferences.shows_details,
-            // A load test has too many lanes and messages to be read from a distance.
-            View::Present => has_room && !active.run().is_load_test(),
-        }
+        let has_room = is_wide_screen && self.active_run.second().is_none();
+        self.view == View::Explore && has_room && self.preferences.shows_details
     }
 
     pub fn open_menu(&self) -> Option<MenuId> {

@@ -61,7 +61,7 @@ impl Player {
         }
         match (tab, self.view) {
             (Some(tab), _) => self.side_panel.open(tab),
-            // A presentation has no tabs with which to get the sequence diagram back.
+            // A slide has no tabs with which to get its own diagram back.
             (None, View::Present) => self.side_panel.reset(),
             (None, View::Guided | View::Explore) => self.side_panel.close(),
         }

@@ -1,7 +1,7 @@
 //! The bar below the stage: its main button, its timeline and Details.
 
 use quorate_core::ids::ClientId;
-use quorate_session::{Intent, MainButton, Pane, Panel, Session, Tool};
+use quorate_session::{Intent, MainButton, Pane, Panel, Session, Tool, View};
 use quorate_view::playback::pace::horizon;
 use quorate_view::stage::Layer;
 
@@ -108,4 +108,18 @@ fn details_are_closed_on_a_first_visit_and_remember_their_state() {
         assert_eq!(panel, tab);
         assert_eq!(next_visit.shown_panel(!WIDE_SCREEN), None);
     }
+}
+
+#[test]
+fn details_are_closed_in_a_presentation_until_the_presenter_opens_them() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.dispatch(Intent::Panel(Some(Panel::Sequence)));
+    user.dispatch(Intent::View(View::Present));
+    assert_eq!(user.session.shown_panel(WIDE_SCREEN), None);
+    for expected in [Some(Panel::Sequence), None] {
+        user.press_keys(&["d"]);
+        assert_eq!(user.session.shown_panel(WIDE_SCREEN), expected);
+    }
+    user.dispatch(Intent::View(View::Explore));
+    assert_eq!(user.session.shown_panel(WIDE_SCREEN), Some(Panel::Sequence));
 }

@@ -216,8 +216,8 @@ fn impossible_delivery_is_rejected_with_its_reason() {
 fn selection_follows_timers_and_requests_and_keeps_the_sequence_diagram() {
     for view in [View::Explore, View::Present] {
         let mut user = open_manual("raft");
-        user.dispatch(Intent::Panel(Some(Panel::Sequence)));
         user.dispatch(Intent::View(view));
+        user.dispatch(Intent::Panel(Some(Panel::Sequence)));
         user.select_node(0);
         let node = NodeId(2);
         act(&mut user, Action::FireTimer { node, timer: 0 });
