@@ -185,7 +185,8 @@ impl App {
             key: active.request_key(pane),
             next_value: active.next_value(),
             supports_read: panels.protocol.supports_read,
-            can_choose_replicas: panels.cluster.can_choose_replicas,
+            // On a slide, two more buttons in each card would take room from the picture.
+            can_choose_replicas: panels.cluster.can_choose_replicas && !self.has_slide_layout(),
             draft: active
                 .pointer()
                 .draft()

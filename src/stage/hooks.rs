@@ -25,8 +25,9 @@ const DEFAULT_SIZE: (f64, f64) = (888.0, 431.0);
 fn viewport(props: &StageViewProps, width: f64, height: f64) -> Viewport {
     let mut viewport = Viewport::from_pixels(width, height);
     viewport.has_unused_clients = props.has_unused_clients;
-    if props.requests.is_some() {
+    if let Some(requests) = props.requests {
         viewport = viewport.with_client_buttons(button_height_px());
+        viewport.has_replica_buttons = requests.can_choose_replicas;
     }
     viewport
 }

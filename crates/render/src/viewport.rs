@@ -14,7 +14,7 @@ pub struct Viewport {
     pub scale: f64,
     /// The height, in units, that each client's box reserves for buttons, or 0 for no buttons.
     pub client_button_height: f64,
-    /// Write and Read each have a second button, which chooses the replicas.
+    /// Write and Read each have a second button, which chooses the replicas, if the protocol lets it.
     pub has_replica_buttons: bool,
     /// Whether to draw the clients that the scenario never uses, so that the user can send
     /// requests from them.

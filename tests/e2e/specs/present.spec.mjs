@@ -13,7 +13,7 @@ import {
   tabTo,
   waitForStableLayout,
 } from "../support/app.mjs";
-import { LAPTOP, PHONE } from "../support/data.mjs";
+import { LAPTOP, PHONE, PROJECTOR } from "../support/data.mjs";
 import { expect, test } from "../support/fixtures.mjs";
 import { findObscuredContent, findUnreachableControls } from "../support/layout.mjs";
 
@@ -112,4 +112,10 @@ test.describe("on a touch screen", () => {
     await expect(page.getByTestId("presenter-bar")).toHaveCSS("opacity", "1");
     expect(await findUnreachableControls(page)).toEqual([]);
   });
+});
+
+test("on a slide about replicas, each client has a card with Write and Read", async ({ page }) => {
+  await page.setViewportSize(PROJECTOR);
+  await openApp(page, "?lecture=quorums&step=13");
+  await expect(page.locator(".client-buttons button")).toHaveText(["Write", "Read", "Write", "Read"]);
 });

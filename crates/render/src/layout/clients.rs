@@ -42,11 +42,12 @@ impl Viewport {
         let height = BUTTON_HEIGHT.max(min_height_px / self.scale);
         Viewport {
             client_button_height: height + 2.0 * BUTTON_PADDING,
+            has_replica_buttons: true,
             ..self
         }
     }
 
-    pub(super) fn has_buttons(self) -> bool {
+    fn has_buttons(self) -> bool {
         self.client_button_height > 0.0
     }
 

@@ -175,7 +175,7 @@ impl StageLayout {
         let drawn = clients.filter(|client| viewport.has_unused_clients || !client.is_unused);
         let clients: Vec<ClientId> = drawn.map(|client| client.id).collect();
         let viewport = Viewport {
-            has_replica_buttons: cluster.can_choose_replicas && viewport.has_buttons(),
+            has_replica_buttons: cluster.can_choose_replicas && viewport.has_replica_buttons,
             ..viewport
         };
         let has_cards =
