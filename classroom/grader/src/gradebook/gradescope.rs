@@ -4,7 +4,7 @@ use quorate_core::i18n::{render, t};
 use quorate_core::{key, msg};
 use serde_json::{Value, json};
 
-use super::{Entry, Format, Gradebook, VERSION, max_score};
+use super::{Entry, Format, Gradebook, Submission, VERSION, max_score};
 use crate::task::{CheckVerdict, FailureKind, Task};
 
 impl Gradebook {
@@ -36,11 +36,10 @@ impl Gradebook {
             }
             tests.extend(ungraded);
         }
-        let notes = self
-            .submissions
-            .iter()
-            .flat_map(|submission| [submission.other_task_note(), submission.starter_note()])
-            .flatten();
+        let submissions = self.submissions.iter();
+        let notes = submissions
+            .filter_map(Submission::other_task_note)
+            .chain(self.entries().filter_map(|entry| entry.starter_note()));
         output.extend(notes.map(|note| render(&note, format.lang)));
         let notices = self.notices.iter();
         output.extend(
@@ -102,7 +101,7 @@ fn check_tests(entry: Entry, format: &Format) -> Vec<Value> {
         }
         let points = entry.points_for(result);
         if result.is_passed() && points == 0 {
-            let note = entry.submission.starter_note();
+            let note = entry.starter_note();
             let note = note.unwrap_or_else(|| msg!("gradebook.first_check_required"));
             output = format!("{}\n{output}", render(&note, format.lang));
         }

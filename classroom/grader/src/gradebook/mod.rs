@@ -4,8 +4,10 @@
 //! [`Gradebook`] only keeps the records. The caller grades each [`Submission`] with
 //! [`Task::grade`], in a child process or a web worker, and records the report.
 //!
-//! A submission scores one point for each of its task's checks that it passes, but none if it
-//! fails the first or is the task's starter program.
+//! A submission that solves its task gets full marks. Any other scores one point for each check that
+//! it passes, provided that these include the first check and one that the task's starter program
+//! fails. The caller therefore also grades the starter, once a submission
+//! [needs it](Submission::needs_starter).
 
 mod ambiguity;
 mod files;
@@ -42,8 +44,15 @@ pub struct Gradebook {
     tasks: Vec<Content<Task>>,
     submissions: Vec<Submission>,
     /// For each submission, its report or why grading failed. `None` until either is recorded.
-    outcomes: Vec<Option<Result<Report, LocalizedMsg>>>,
+    outcomes: Vec<Option<Result<Grade, LocalizedMsg>>>,
     notices: Vec<Notice>,
+}
+
+#[derive(Clone, PartialEq, Debug)]
+struct Grade {
+    report: Report,
+    /// The program solves the task, or passes a check that the starter program fails.
+    earns_points: bool,
 }
 
 /// How results are written.
@@ -61,6 +70,7 @@ pub struct Entry<'a> {
     pub task: &'a Task,
     /// An error means that the grader failed, not the program.
     pub report: Result<&'a Report, &'a LocalizedMsg>,
+    earns_points: bool,
 }
 
 impl Gradebook {
@@ -132,9 +142,22 @@ impl Gradebook {
         &self.notices
     }
 
-    /// Records the report for the submission at `index`.
-    pub fn record(&mut self, index: usize, report: Report) {
-        self.outcomes[index] = Some(Ok(report));
+    /// Records the report for the submission at `index`. `starter` is the report on its task's starter
+    /// program, with the same seeds.
+    ///
+    /// # Panics
+    ///
+    /// Panics if `starter` is missing although the submission [needs it](Submission::needs_starter).
+    pub fn record(&mut self, index: usize, report: Report, starter: Option<&Report>) {
+        let earns_points = if self.submissions[index].needs_starter(&report) {
+            report.improves_on(starter.expect("the caller has graded the starter"))
+        } else {
+            report.verdict() == CheckVerdict::Passed
+        };
+        self.outcomes[index] = Some(Ok(Grade {
+            report,
+            earns_points,
+        }));
     }
 
     /// Records that the grader itself failed on the submission at `index`.
@@ -154,10 +177,12 @@ impl Gradebook {
 
     fn entry(&self, index: usize) -> Option<Entry<'_>> {
         let submission = &self.submissions[index];
+        let grade = self.outcomes[index].as_ref()?.as_ref();
         Some(Entry {
             submission,
             task: self.task_of(submission),
-            report: self.outcomes[index].as_ref()?.as_ref(),
+            report: grade.map(|grade| &grade.report),
+            earns_points: grade.is_ok_and(|grade| grade.earns_points),
         })
     }
 
@@ -212,15 +237,35 @@ impl<'a> Entry<'a> {
     /// Returns the points for all checks, or `None` if the grader failed.
     pub fn score(&self) -> Option<u32> {
         let score = self.report.ok()?.score();
-        Some(if self.submission.is_starter { 0 } else { score })
+        Some(if self.earns_points { score } else { 0 })
     }
 
     /// Returns the points for one of the results of [`Self::checks`].
     pub fn points_for(&self, result: &CheckResult) -> u32 {
         match self.report {
-            Ok(report) if !self.submission.is_starter => report.points_for(result),
+            Ok(report) if self.earns_points => report.points_for(result),
             _ => 0,
         }
+    }
+
+    /// Returns a note if the program scores nothing because it does no better than the starter.
+    pub fn starter_note(&self) -> Option<LocalizedMsg> {
+        // A program that could not run has not been compared with anything.
+        let has_run = self.verdict() == Some(CheckVerdict::Wrong)
+            || self.checks().any(|(_, result)| result.is_passed());
+        let (file, task) = (self.submission.file.as_str(), self.task.id.as_str());
+        if self.earns_points || self.report.is_err() {
+            None
+        } else if self.submission.is_starter {
+            Some(msg!("gradebook.note.starter", task = task, file = file))
+        } else {
+            has_run.then(|| msg!("gradebook.note.no_better", task = task, file = file))
+        }
+    }
+
+    /// Returns the submission's [warnings](Submission::warnings), and then the note on the starter.
+    pub fn notes(&self) -> impl Iterator<Item = LocalizedMsg> + use<> {
+        self.submission.warnings().chain(self.starter_note())
     }
 
     /// Returns each check with its result, or nothing if the grader failed.

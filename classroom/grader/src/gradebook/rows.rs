@@ -56,8 +56,7 @@ impl Gradebook {
             let link = entry
                 .main_failure()
                 .and_then(|failure| format.replay_link(failure));
-            let warnings = entry.submission.warnings();
-            let details: Vec<_> = warnings.chain(entry.explanation().cloned()).collect();
+            let details: Vec<_> = entry.notes().chain(entry.explanation().cloned()).collect();
             push(score_cells(entry, check_columns, lang), &details, link);
         }
         for notice in &self.notices {
@@ -143,6 +142,7 @@ impl Gradebook {
                 notes.push(warning);
             }
         }
+        notes.extend(graded.iter().filter_map(Entry::starter_note));
         if indices.len() > 1 {
             let count = indices.len() as u32;
             notes.push(msg!("gradebook.note.several", task = id, count = count));

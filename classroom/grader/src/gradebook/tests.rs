@@ -79,6 +79,16 @@ fn report(task_id: &str, failure_kind: Option<FailureKind>) -> Report {
     Report { results }
 }
 
+/// Records a report for a task whose starter passes only the second check.
+fn record(gradebook: &mut Gradebook, index: usize, own: Report) {
+    let task_id = &gradebook.submissions()[index].task_id;
+    let mut starter = report(task_id, Some(FailureKind::Wrong));
+    let (passed, failed) = (starter.results[0].clone(), starter.results[1].clone());
+    starter.results.fill(failed);
+    starter.results[1] = passed;
+    gradebook.record(index, own, Some(&starter));
+}
+
 fn out_of(task_id: &str) -> u32 {
     max_score(task::find(task_id).unwrap())
 }
@@ -147,7 +157,7 @@ fn check_students(files: &[(&str, &str, &str)]) {
     let submitted: Vec<_> = paths.zip(texts.iter().map(String::as_str)).collect();
     let mut gradebook = gradebook(&["durability", "replication"], &submitted);
     for (index, submission) in gradebook.submissions().to_vec().iter().enumerate() {
-        gradebook.record(index, report(&submission.task_id, None));
+        record(&mut gradebook, index, report(&submission.task_id, None));
     }
     let table = gradebook.table(&FORMAT);
     let totals = gradebook.totals(Lang::En);
@@ -285,8 +295,12 @@ fn name_in_a_file_is_reported_and_cannot_change_the_mark_of_another_student() {
         ("hw/mallory.py", by_bob, "hw/bob.py"),
     ] {
         let mut gradebook = gradebook(&["durability"], &[(forged, text), (own, by_bob)]);
-        gradebook.record(0, report("durability", Some(FailureKind::Wrong)));
-        gradebook.record(1, report("durability", None));
+        record(
+            &mut gradebook,
+            0,
+            report("durability", Some(FailureKind::Wrong)),
+        );
+        record(&mut gradebook, 1, report("durability", None));
         let max = out_of("durability");
         let [bob, mallory] = &gradebook.totals(Lang::En).rows[..] else {
             panic!("{forged}");
@@ -312,7 +326,7 @@ fn header_and_path_that_name_different_tasks_are_noted_in_every_format() {
         (&["replication"][..], "replication", "durability"),
     ] {
         let mut gradebook = gradebook(assigned, &files);
-        gradebook.record(0, report(graded, None));
+        record(&mut gradebook, 0, report(graded, None));
         let note = format!("also names the task {other}, but is graded for {graded}");
         for output in [
             gradebook.table(&FORMAT).to_csv(),
@@ -413,7 +427,11 @@ fn table_of_one_task_has_a_column_per_check() {
         &["leader-election"],
         &[("ann.py", ""), ("bob.py", ""), ("c.txt", "")],
     );
-    gradebook.record(1, report("leader-election", Some(FailureKind::Wrong)));
+    record(
+        &mut gradebook,
+        1,
+        report("leader-election", Some(FailureKind::Wrong)),
+    );
     let Table { header, rows } = gradebook.table(&FORMAT);
     let max = out_of("leader-election");
     assert_eq!(header.len(), 8 + max as usize);
@@ -446,10 +464,18 @@ fn totals_count_the_best_submission_and_note_what_needs_review() {
             ("bob_durability.py", ""),
         ],
     );
-    gradebook.record(0, report("leader-election", Some(FailureKind::Unsupported)));
+    record(
+        &mut gradebook,
+        0,
+        report("leader-election", Some(FailureKind::Unsupported)),
+    );
     gradebook.record_error(1, key!("task_check.worker_failed").into());
-    gradebook.record(2, report("durability", None));
-    gradebook.record(3, report("durability", Some(FailureKind::Wrong)));
+    record(&mut gradebook, 2, report("durability", None));
+    record(
+        &mut gradebook,
+        3,
+        report("durability", Some(FailureKind::Wrong)),
+    );
     let durability = out_of("durability");
     let election = out_of("leader-election");
     let max = durability + election;
@@ -472,7 +498,11 @@ fn starter_program_is_marked_and_scores_nothing_in_every_format() {
         let edited = format!("{starter}edited = True\n");
         for (program, is_starter) in [(starter, true), (&saved, true), (&edited, false)] {
             let mut gradebook = gradebook(&[&task.id], &[("ann.py", program)]);
-            gradebook.record(0, report(&task.id, Some(FailureKind::Wrong)));
+            record(
+                &mut gradebook,
+                0,
+                report(&task.id, Some(FailureKind::Wrong)),
+            );
             let table = gradebook.table(&FORMAT);
             let totals = gradebook.totals(Lang::En);
             let gradescope = gradebook.to_gradescope(&FORMAT);
@@ -498,7 +528,11 @@ fn gradescope_results_include_tasks_without_a_submission() {
         &["leader-election", "durability"],
         &[("leader-election.py", ""), ("a.txt", "")],
     );
-    gradebook.record(0, report("leader-election", Some(FailureKind::Wrong)));
+    record(
+        &mut gradebook,
+        0,
+        report("leader-election", Some(FailureKind::Wrong)),
+    );
     let results: Value = serde_json::from_str(&gradebook.to_gradescope(&FORMAT)).unwrap();
     let tests = results["tests"].as_array().unwrap();
     let sum = |field: &str| -> u64 { tests.iter().filter_map(|test| test[field].as_u64()).sum() };
@@ -521,18 +555,26 @@ fn gradescope_results_have_no_total_while_a_submission_has_no_report() {
         let results: Value = serde_json::from_str(&gradebook.to_gradescope(&FORMAT)).unwrap();
         results.get("score").is_some()
     };
-    gradebook.record(0, report("durability", Some(FailureKind::Wrong)));
+    record(
+        &mut gradebook,
+        0,
+        report("durability", Some(FailureKind::Wrong)),
+    );
     assert!(!has_total(&gradebook));
     gradebook.record_error(1, key!("task_check.worker_failed").into());
     assert!(!has_total(&gradebook));
-    gradebook.record(1, report("durability", None));
+    record(&mut gradebook, 1, report("durability", None));
     assert!(has_total(&gradebook));
 }
 
 #[test]
 fn gradescope_results_leave_an_unsupported_check_without_a_score() {
     let mut gradebook = gradebook(&["durability"], &[("durability.py", "")]);
-    gradebook.record(0, report("durability", Some(FailureKind::Unsupported)));
+    record(
+        &mut gradebook,
+        0,
+        report("durability", Some(FailureKind::Unsupported)),
+    );
     let results: Value = serde_json::from_str(&gradebook.to_gradescope(&FORMAT)).unwrap();
     let test = results["tests"][1].as_object().unwrap();
     assert!(!test.contains_key("score") && !test.contains_key("status"));
@@ -551,7 +593,7 @@ fn gradescope_results_say_why_nothing_scores_after_the_first_check() {
         let mut gradebook = gradebook(&["durability"], &[("durability.py", "")]);
         let mut report = report("durability", Some(kind));
         report.results.swap(0, 1);
-        gradebook.record(0, report);
+        record(&mut gradebook, 0, report);
         let results: Value = serde_json::from_str(&gradebook.to_gradescope(&FORMAT)).unwrap();
         let passed = &results["tests"][1];
         assert_eq!([&results["score"], &passed["score"]], [0, 0]);

@@ -97,6 +97,12 @@ impl Report {
         failures.min_by_key(|(_, failure)| failure.kind != FailureKind::Unsupported)
     }
 
+    /// Returns whether a check has passed that has failed in `other`.
+    pub fn improves_on(&self, other: &Report) -> bool {
+        let mut pairs = self.results.iter().zip(&other.results);
+        pairs.any(|(own, other)| own.is_passed() && !other.is_passed())
+    }
+
     /// Returns the points for one of the results. Nothing counts unless the first check passes,
     /// because a program that never answers passes every check of safety alone.
     pub fn points_for(&self, result: &CheckResult) -> u32 {

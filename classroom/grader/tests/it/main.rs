@@ -3,5 +3,6 @@
 mod backoff;
 mod election;
 mod model_checking;
+mod scores;
 mod submissions;
 mod tasks;
