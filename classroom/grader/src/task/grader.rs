@@ -5,6 +5,7 @@ use std::num::NonZeroU8;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_protocol_api::dynamic::DynProtocol;
+use quorate_protocol_api::params::ParamValue;
 use quorate_python::bytecode::line_column;
 use quorate_python::compiler::compile;
 use quorate_python::error::ErrorCategory;
@@ -134,14 +135,20 @@ impl Task {
             Err(reason) => return CheckResult::rejected(FailureKind::DoesNotCompile, reason),
         };
         let seeds = GraderRng::new(seed, index as u64, 0);
-        match &self.checks[index].method {
+        let mut result = match &self.checks[index].method {
             Method::Example(expect) => run_example(&protocol, scenario, expect),
             Method::Random(check) => run_random(&protocol, &scenario, check, seeds),
             Method::SlowNetwork => {
                 let checks: Vec<_> = self.checks.iter().filter_map(Check::random_runs).collect();
                 run_slow_network(&protocol, &scenario, &checks, seeds)
             }
+        };
+        if let CheckResult::Failed(failure) = &mut result
+            && failure.kind == FailureKind::Wrong
+        {
+            name_cluster_size(failure, protocol.nodes);
         }
+        result
     }
 
     /// Grades the task's own programs, and returns a message for each whose result differs from
@@ -177,6 +184,23 @@ impl Task {
         }
         errors
     }
+}
+
+/// Adds the size of the cluster to a failure that has a run, since a bug may need a particular size.
+/// `default_size` applies if the run's scenario does not set one.
+fn name_cluster_size(failure: &mut Failure, default_size: u8) {
+    let Some(replay) = &failure.replay else {
+        return;
+    };
+    let count = match replay.scenario.params.get("nodes") {
+        Some(ParamValue::Number(count)) => *count,
+        _ => default_size.into(),
+    };
+    failure.reason = msg!(
+        "grader.cluster_size",
+        reason = failure.reason.clone(),
+        count = count
+    );
 }
 
 fn run_random(

@@ -9,7 +9,7 @@ use quorate_sim::delay::Delay;
 use quorate_sim::scenario::Scenario;
 use quorate_test_support::{par_map, read_repo_file};
 
-use crate::tasks::{check_submission, load_task, read_submission, reason_after_line};
+use crate::tasks::{cause_of, check_submission, load_task, read_submission, reason_after_line};
 
 /// Returns the reference solution with this pause before retry number `attempt`, counted from 1.
 fn solution_with_pause(task: &Task, pause: &str) -> String {
@@ -63,7 +63,7 @@ fn pause_that_ends_up_fixed_is_rejected_with_a_run_that_livelocks() {
             panic!("{pause} passes");
         };
         assert_eq!(
-            failure.reason.key,
+            cause_of(&failure),
             key!("grader.constant_backoff"),
             "{pause}"
         );
@@ -88,7 +88,7 @@ fn pause_that_is_equal_only_for_other_proposers_is_rejected_with_a_run_that_live
             panic!("{name} passes");
         };
         assert_eq!(
-            failure.reason.key,
+            cause_of(&failure),
             key!("grader.constant_backoff"),
             "{name}"
         );
@@ -111,8 +111,8 @@ fn slow_network_covers_the_cluster_sizes_of_the_other_checks() {
 fn fixed_pause_is_rejected_although_its_formula_overflows_later() {
     let task = load_task("randomized-backoff");
     let program = solution_with_pause(&task, "min(50.0 * 2 ** attempt, 3200)");
-    let reason = check_slow_network(&task, &program).message();
-    assert_eq!(reason.key, key!("grader.constant_backoff"));
+    let cause = check_slow_network(&task, &program).failure().map(cause_of);
+    assert_eq!(cause, Some(key!("grader.constant_backoff")));
 }
 
 #[test]

@@ -6,7 +6,7 @@ use quorate_core::i18n::{Lang, render};
 use quorate_grader::task::{CheckVerdict, DEFAULT_SEED, Seeds, Task};
 use quorate_test_support::{list_repo_dir, par_map, repo_path, tier};
 
-use crate::tasks::{load_task, load_tasks, read_submission};
+use crate::tasks::{check_submission, load_task, load_tasks, read_submission};
 
 /// Calls `find_mismatch` with each program that has this label, for the tasks that `select` accepts.
 fn assert_no_mismatch(
@@ -189,9 +189,35 @@ fn feedback_says_that_an_awaited_node_was_down() {
     assert!(
         feedback
             .iter()
-            .any(|text| text.ends_with(" down during the request.")),
+            .any(|text| text.contains(" down during the request. The cluster had ")),
         "{feedback:#?}"
     );
+}
+
+#[test]
+fn feedback_names_the_size_of_the_cluster_that_failed() {
+    let task = load_task("randomized-backoff");
+    let slow = check_submission(&task, "slow-network", "wrong_pause_constant_with_4_nodes");
+    let mut failed = vec![(slow, 4)];
+    let task = load_task("majority-quorums");
+    let sizes = (0..task.checks.len()).flat_map(|index| [(index, 3), (index, 5)]);
+    for (index, size) in sizes {
+        let program = format!("assert len(nodes) != {size}\n{}", task.solution);
+        let result = task.run_check(index, &program, DEFAULT_SEED);
+        failed.extend((!result.is_passed()).then_some((result, size)));
+    }
+    assert!(
+        [3, 5]
+            .iter()
+            .all(|size| failed.iter().any(|(_, other)| other == size))
+    );
+    for (result, size) in failed {
+        let feedback = render(&result.message(), Lang::En);
+        assert!(
+            feedback.ends_with(&format!(". The cluster had {size} nodes.")),
+            "{feedback}"
+        );
+    }
 }
 
 #[test]

@@ -2,9 +2,12 @@
 //! verdicts.
 
 use quorate_core::i18n::{Lang, TextKey, render};
+use quorate_core::key;
 use quorate_core::localized::{LocalizedMsg, MsgArg};
 use quorate_grader::mutation::mutants;
-use quorate_grader::task::{self, CheckResult, CheckVerdict, DEFAULT_SEED, Report, Seeds, Task};
+use quorate_grader::task::{
+    self, CheckResult, CheckVerdict, DEFAULT_SEED, Failure, Report, Seeds, Task,
+};
 use quorate_sim::scenario::assertions::PropertyStatus;
 use quorate_sim::scenario::permalink;
 use quorate_test_support::{list_repo_dir, par_map, read_repo_file, tier};
@@ -48,13 +51,25 @@ pub(crate) fn check_submission(task: &Task, check_id: &str, submission: &str) ->
     task.run_check(index, &read_submission(task, submission), DEFAULT_SEED)
 }
 
-/// Returns the key of the message that follows "Line 3: " in a failure.
+/// Returns the key of the message between the line and the size of the cluster in a failure.
+pub(crate) fn cause_of(failure: &Failure) -> TextKey {
+    let mut reason = &failure.reason;
+    while [key!("grader.cluster_size"), key!("editor.runtime_error")].contains(&reason.key) {
+        let inner = reason.args.iter().find_map(|(_, arg)| match arg {
+            MsgArg::Message(inner) => Some(inner),
+            _ => None,
+        });
+        reason = inner.expect("the message wraps another");
+    }
+    reason.key
+}
+
+/// Returns the cause of a failure that names a line.
 pub(crate) fn reason_after_line(result: &CheckResult) -> Option<TextKey> {
-    let mut args = result.failure()?.reason.args.iter();
-    args.find_map(|(_, arg)| match arg {
-        MsgArg::Message(reason) => Some(reason.key),
-        _ => None,
-    })
+    result
+        .failure()
+        .filter(|failure| failure.line.is_some())
+        .map(cause_of)
 }
 
 fn assert_verified(tasks: impl IntoIterator<Item = (String, Task)>) {
@@ -311,8 +326,8 @@ fn idle_timers_do_not_hide_a_constant_backoff() {
     let slow_network = task.checks.len() - 1;
     let result = task.run_check(slow_network, &format!("{program}{start}"), DEFAULT_SEED);
     assert_eq!(
-        result.message().key,
-        quorate_core::key!("grader.constant_backoff")
+        result.failure().map(cause_of),
+        Some(key!("grader.constant_backoff"))
     );
 }
 
