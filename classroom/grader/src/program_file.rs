@@ -3,6 +3,7 @@
 use quorate_content::validate::check_id;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
+use quorate_sim::scenario::parse::is_bidi_control;
 
 /// The maximum size of a program file. The longest program that compiles fits in any encoding.
 pub const MAX_BYTES: usize = 256 << 10;
@@ -109,8 +110,10 @@ impl Header {
     }
 }
 
-/// Shortens a student's name to one line of bounded length. Returns `None` if it is blank.
+/// Shortens a student's name to one line of bounded length, without bidirectional control characters.
+/// Returns `None` if it is blank.
 pub(crate) fn normalize_name(name: &str) -> Option<String> {
+    let name = name.replace(is_bidi_control, "");
     let words = name.split(|c: char| c.is_whitespace() || c.is_control());
     let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
     (!words.is_empty()).then(|| words.join(" ").chars().take(MAX_NAME_CHARS).collect())

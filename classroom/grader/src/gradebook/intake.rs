@@ -3,6 +3,7 @@
 use quorate_content::Content;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
+use quorate_sim::scenario::parse::is_bidi_control;
 
 use super::ambiguity::{self, Ambiguity};
 use super::files::{extension, is_hidden};
@@ -147,6 +148,10 @@ impl Intake<'_> {
     ) -> (Vec<Submission>, Vec<Notice>) {
         let root = remove_root(&mut files);
         files.retain(|file| !is_hidden(&file.path));
+        // Reports show the paths, and take the names of students from them.
+        for file in &mut files {
+            file.path.retain(|c| !is_bidi_control(c));
+        }
         files.sort_by(|a, b| a.path.cmp(&b.path));
         let built_in = task::all().iter().map(|task| task.id.as_str());
         let mut intake = Intake {

@@ -32,7 +32,7 @@ pub use ambiguity::Ambiguity;
 pub use files::{is_hidden, read_limit};
 use intake::Intake;
 pub use intake::{Notice, NoticeKind, Submission, SubmittedFile};
-pub use table::{Cell, Table};
+pub use table::{Cell, Table, printable};
 
 /// The version of the grader. Another version may generate other runs from the same seeds.
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");

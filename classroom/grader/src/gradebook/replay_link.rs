@@ -5,7 +5,7 @@ use quorate_sim::scenario::file::{Caption, MAX_TEXT_CHARS};
 use quorate_sim::scenario::permalink;
 use quorate_sim::scenario::quiz::Narration;
 
-use super::Format;
+use super::{Format, printable};
 use crate::task::Failure;
 
 /// A step limit that every run is within, so that only the time selects the position.
@@ -18,7 +18,7 @@ impl Format<'_> {
     /// The link does not name the task, so that it leaves the reader's own attempt untouched.
     pub fn replay_link(&self, failure: &Failure) -> Option<String> {
         let replay = failure.replay.as_ref()?;
-        let reason = render(&failure.reason, self.lang).replace(char::is_control, " ");
+        let reason = printable(&render(&failure.reason, self.lang));
         let mut caption = Caption {
             at: replay.at,
             ..Caption::default()

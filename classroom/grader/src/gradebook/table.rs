@@ -3,6 +3,7 @@
 use std::fmt;
 
 use quorate_core::csv::push_row;
+use quorate_sim::scenario::parse::is_bidi_control;
 
 /// Spreadsheets evaluate a cell that starts with one of these characters as a formula.
 const FORMULA_PREFIXES: [char; 8] = ['=', '+', '-', '@', '＝', '＋', '－', '＠'];
@@ -29,10 +30,16 @@ pub enum Cell {
 impl Cell {
     pub(super) const EMPTY: Cell = Cell::Text(String::new());
 
-    /// Creates a text cell without control characters, which could break a row or drive a terminal.
     pub(super) fn text(text: &str) -> Cell {
-        Cell::Text(text.replace(char::is_control, " "))
+        Cell::Text(printable(text))
     }
+}
+
+/// Removes the control characters with which a student's text could break a row, reorder it or
+/// drive a terminal.
+pub fn printable(text: &str) -> String {
+    text.replace(is_bidi_control, "")
+        .replace(char::is_control, " ")
 }
 
 impl fmt::Display for Cell {
@@ -89,6 +96,11 @@ mod tests {
         };
         let expected = "\u{feff}学生,Score\r\n\"Lee, \"\"Ann\"\" 张\",3\r\n";
         assert_eq!(table.to_csv(), expected);
+    }
+
+    #[test]
+    fn text_cannot_reorder_its_row() {
+        assert_eq!(Cell::text("a\u{202e}b\u{2067}").to_string(), "ab");
     }
 
     #[test]

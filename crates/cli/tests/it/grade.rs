@@ -197,6 +197,32 @@ fn partial_credit_depends_on_the_starter_of_a_task_file() {
 }
 
 #[test]
+fn names_lose_their_bidirectional_controls_in_every_format() {
+    let controls = "\u{61c}\u{200e}\u{200f}\u{202a}\u{202b}\u{202c}\u{202d}\u{202e}\u{2066}\u{2067}\u{2068}\u{2069}";
+    let program = format!("# Student: B{controls}ob\ndef (");
+    let directory = directory_with(&[
+        (&format!("a{controls}nn.py"), &program),
+        ("durability.py", &program),
+        (&format!("no{controls}tes.txt"), ""),
+    ]);
+    for option in [
+        "--format=table",
+        "--format=csv",
+        "--format=json",
+        "--format=gradescope",
+        "--totals",
+    ] {
+        let result = grade(&directory, &["durability", ".", option]);
+        let output = result.get_output();
+        let text = String::from_utf8([&output.stdout[..], &output.stderr].concat()).unwrap();
+        assert!(!text.contains(|c| controls.contains(c)), "{text:?}");
+        for name in ["ann", "Bob", "notes.txt"] {
+            assert!(text.contains(name), "{name}: {text}");
+        }
+    }
+}
+
+#[test]
 fn ambiguous_layout_is_noted_beside_its_rows() {
     let paths = ["ann.py", "late/bob.py", "late/carol.py"];
     let directory = directory_with(&paths.map(|path| (path, "def (")));

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use quorate_core::i18n::{Lang, render};
 use quorate_grader::gradebook::{
-    Cell, Entry, Format, Gradebook, NoticeKind, Submission, Table, VERSION, max_score,
+    Cell, Entry, Format, Gradebook, NoticeKind, Submission, Table, VERSION, max_score, printable,
 };
 use quorate_grader::task::{CheckVerdict, FailureKind};
 use serde_json::{Value, json};
@@ -100,11 +100,6 @@ fn align(table: &Table, column_count: usize) -> Vec<String> {
         padded.collect::<Vec<_>>().join("  ").trim_end().to_owned()
     };
     rows.iter().map(line).collect()
-}
-
-/// Removes the control characters with which a student's text could drive the terminal.
-fn printable(text: &str) -> String {
-    text.replace(char::is_control, " ")
 }
 
 /// Reports the files that are not graded, and the notes on the others, on standard error.

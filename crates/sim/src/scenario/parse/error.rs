@@ -90,10 +90,15 @@ pub(super) fn at_path(path: &str, reason: LocalizedMsg) -> LocalizedMsg {
     msg!("error.param", field = path, reason = reason)
 }
 
+/// Matches the invisible characters that change the direction of the text around them: Unicode's
+/// `Bidi_Control` property.
+pub fn is_bidi_control(c: char) -> bool {
+    matches!(c, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+}
+
 /// Makes untrusted text safe to quote by truncating it and replacing control and bidirectional
 /// formatting characters.
 pub fn sanitize(text: &str) -> String {
-    let is_bidi_control = |c: char| matches!(c, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
     let replace_unsafe = |c: char| {
         if c.is_control() || is_bidi_control(c) {
             '\u{fffd}'

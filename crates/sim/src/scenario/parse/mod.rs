@@ -16,7 +16,7 @@ use serde_json::Value;
 
 use super::file::ScenarioFile;
 use super::validate::{validate_timed_action, validate_version};
-pub use error::sanitize;
+pub use error::{is_bidi_control, sanitize};
 pub use lints::lint;
 pub use value::{ValueError, from_value};
 
