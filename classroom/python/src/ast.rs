@@ -7,7 +7,6 @@ use std::fmt;
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::msg;
 
 use crate::error::ErrorCategory;
 use crate::value::Val;
@@ -28,6 +27,21 @@ pub struct CompileError {
     pub category: ErrorCategory,
 }
 
+impl CompileError {
+    /// Creates the error for a program that may be valid Python, but that the interpreter does not run.
+    pub(crate) fn unsupported(offset: SourceOffset, message: LocalizedMsg) -> CompileError {
+        CompileError {
+            offset,
+            message,
+            category: ErrorCategory::Unsupported,
+        }
+    }
+
+    pub fn is_unsupported(&self) -> bool {
+        self.category == ErrorCategory::Unsupported
+    }
+}
+
 impl fmt::Display for CompileError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&render(&self.message, Lang::En))
@@ -45,23 +59,6 @@ pub(crate) fn compile_error<T>(offset: SourceOffset, message: LocalizedMsg) -> C
         message,
         category: ErrorCategory::Program,
     })
-}
-
-/// Returns an error for a program that may be valid Python, but that the interpreter does not run.
-pub(crate) fn unsupported_error<T>(
-    offset: SourceOffset,
-    message: LocalizedMsg,
-) -> CompileResult<T> {
-    Err(CompileError {
-        offset,
-        message,
-        category: ErrorCategory::Unsupported,
-    })
-}
-
-/// Returns the error for a use of the named Python feature, which the interpreter lacks.
-pub(crate) fn unsupported_feature<T>(offset: SourceOffset, feature: &str) -> CompileResult<T> {
-    unsupported_error(offset, msg!("python.unsupported", word = feature))
 }
 
 /// An arithmetic or bitwise binary operator.

@@ -20,6 +20,7 @@ pub mod builtins;
 pub mod bytecode;
 pub mod class;
 pub mod compiler;
+mod diagnostics;
 pub mod error;
 pub mod introspect;
 pub mod lexer;

@@ -6,9 +6,6 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_protocol_api::dynamic::DynProtocol;
 use quorate_protocol_api::params::ParamValue;
-use quorate_python::bytecode::line_column;
-use quorate_python::compiler::compile;
-use quorate_python::error::ErrorCategory;
 use quorate_python::protocol::ScriptedProtocol;
 use quorate_run::build_protocol;
 use quorate_sim::action::Action;
@@ -16,8 +13,9 @@ use quorate_sim::scenario::Scenario;
 
 use super::Task;
 use super::check::{Check, Method, RandomRuns};
-use super::report::{Bounds, CheckResult, Failure, FailureKind, Replay, Report, with_line};
+use super::report::{Bounds, CheckResult, Failure, FailureKind, Replay, Report};
 use super::scenario_checks::{run_example, run_slow_network};
+use super::syntax::{check_syntax, list_other_features};
 use super::trial::{self, EVENT_COST, GraderRng, Omissions, Trial, Violation};
 
 /// The seed of a student's checks in the app, and the first seed of a class unless another is given.
@@ -66,24 +64,6 @@ const MAX_COVERAGE_REDUCTION: u32 = 4;
 /// been extended.
 const RUNS_PER_FULL_RUN: u32 = 50;
 const MAX_EXTENDED_RUNS: u32 = 30;
-
-/// Compiles a program without running it.
-#[expect(clippy::result_large_err, reason = "called once per program")]
-pub fn check_syntax(program: &str) -> Result<(), Failure> {
-    let Err(error) = compile(program) else {
-        return Ok(());
-    };
-    let line = line_column(program, error.offset.0).0 as u32;
-    Err(Failure {
-        kind: match error.category {
-            ErrorCategory::Unsupported => FailureKind::Unsupported,
-            ErrorCategory::Program | ErrorCategory::Assertion => FailureKind::DoesNotCompile,
-        },
-        reason: with_line(error.message, Some(line)),
-        line: Some(line),
-        replay: None,
-    })
-}
 
 impl Task {
     /// Runs every check with every seed.
@@ -143,10 +123,12 @@ impl Task {
                 run_slow_network(&protocol, &scenario, &checks, seeds)
             }
         };
-        if let CheckResult::Failed(failure) = &mut result
-            && failure.kind == FailureKind::Wrong
-        {
-            name_cluster_size(failure, protocol.nodes);
+        match &mut result {
+            CheckResult::Passed(_) => {}
+            CheckResult::Failed(failure) if failure.kind == FailureKind::Unsupported => {
+                list_other_features(failure, program);
+            }
+            CheckResult::Failed(failure) => name_cluster_size(failure, protocol.nodes),
         }
         result
     }

@@ -10,6 +10,7 @@ mod giving_up;
 mod grader;
 mod report;
 mod scenario_checks;
+mod syntax;
 mod trial;
 
 use std::rc::Rc;
@@ -32,8 +33,9 @@ use serde::{Deserialize, Deserializer};
 use check::{Method, implied_name};
 
 pub use check::Check;
-pub use grader::{DEFAULT_SEED, Seeds, check_syntax};
+pub use grader::{DEFAULT_SEED, Seeds};
 pub use report::{Bounds, CheckResult, CheckVerdict, Failure, FailureKind, Replay, Report};
+pub use syntax::check_syntax;
 
 /// The maximum number of checks, and also of requirements.
 const MAX_CHECKS: usize = 32;

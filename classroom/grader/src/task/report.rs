@@ -47,7 +47,8 @@ pub struct Bounds {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Failure {
     pub kind: FailureKind,
-    /// The whole explanation, which starts with the line if that is known.
+    /// The whole explanation, which starts with the line if that is known. Each further
+    /// unsupported feature follows after a line break.
     pub reason: LocalizedMsg,
     /// The source line that is responsible, if known.
     pub line: Option<u32>,

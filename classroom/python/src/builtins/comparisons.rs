@@ -87,18 +87,24 @@ fn compare_order(vm: &mut Vm<'_>, comparison: CompareOp, a: &Val, b: &Val) -> Ru
 /// same object in CPython.
 fn is_same_object(vm: &Vm<'_>, a: &Val, b: &Val) -> RuntimeResult<bool> {
     vm.charge_comparing(a, b);
-    match a {
-        _ if a != b => Ok(false),
-        Val::Int(number) if SHARED_INTEGERS.contains(number) => Ok(true),
-        Val::Int(_)
-        | Val::LargeInt
+    if a == b && !has_identity(a) {
+        return Err(vm_error!(Unsupported, "python.identity"));
+    }
+    Ok(a == b)
+}
+
+/// Returns whether a value that equals `val` here is also the same object in CPython.
+pub(crate) fn has_identity(val: &Val) -> bool {
+    match val {
+        Val::Int(number) => SHARED_INTEGERS.contains(number),
+        Val::LargeInt
         | Val::Float(_)
         | Val::Str(_)
         | Val::Description(_)
         | Val::Tuple(_)
         | Val::Range(..)
-        | Val::BoundMethod(_) => Err(vm_error!(Unsupported, "python.identity")),
-        _ => Ok(true),
+        | Val::BoundMethod(_) => false,
+        _ => true,
     }
 }
 

@@ -31,6 +31,13 @@ pub(crate) fn format_value(vm: &mut Vm<'_>, val: &Val, spec: &Val) -> RuntimeRes
     vm.new_text(&text)
 }
 
+/// Returns whether a specifier is supported for a value of any type.
+pub(crate) fn is_supported_spec(spec: &str) -> bool {
+    [Val::Int(0), str_value("")]
+        .iter()
+        .any(|val| parse_spec(val, spec).is_some())
+}
+
 /// Implements `template % operand` for `%s`, `%r`, `%d` and `%%`.
 pub(super) fn percent_format(vm: &mut Vm<'_>, template: &str, operand: &Val) -> RuntimeResult<Val> {
     vm.charge_copies(template.len())?;

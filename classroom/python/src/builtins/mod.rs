@@ -27,7 +27,7 @@ use quorate_core::msg;
 
 use crate::ast::Symbol;
 use crate::class::ClassKind;
-use crate::error::{unsupported, vm_error};
+use crate::error::{VmError, unsupported, vm_error};
 use crate::value::{DictKind, ListKind, Obj, Val, as_object};
 use crate::vm::{RuntimeResult, Vm};
 
@@ -40,6 +40,25 @@ pub(crate) struct Builtin {
     /// The accepted keyword arguments, or [`ANY_KEYWORD`].
     keywords: &'static [&'static str],
     run: BuiltinFn,
+}
+
+impl Builtin {
+    fn has_keyword(&self, keyword: &str) -> bool {
+        self.keywords.contains(&keyword) || self.keywords == ANY_KEYWORD
+    }
+
+    /// Returns the error for a keyword argument that only CPython may accept.
+    pub(crate) fn unsupported_keyword(&self, keyword: &str) -> Option<VmError> {
+        (!self.has_keyword(keyword) && library::is_unsupported_keyword(self.name, keyword))
+            .then(|| unsupported(&format!("{}({keyword}=…)", self.name)))
+    }
+
+    /// Returns the error for a number of positional arguments that only CPython may accept.
+    pub(crate) fn unsupported_count(&self, count: usize) -> Option<VmError> {
+        let is_unusual = count > self.max_args || (count == 0 && self.min_args > 0);
+        (is_unusual && library::has_wider_signature(self.name))
+            .then(|| unsupported(&format!("{}({})", self.name, vec!["…"; count].join(", "))))
+    }
 }
 
 type BuiltinFn = fn(&mut Vm<'_>, &CallArgs) -> RuntimeResult<Val>;
@@ -183,8 +202,12 @@ impl BuiltinId {
         Some(BuiltinId(index as u8))
     }
 
+    pub(crate) fn signature(self) -> &'static Builtin {
+        &FUNCTIONS[usize::from(self.0)]
+    }
+
     pub(crate) fn name(self) -> &'static str {
-        FUNCTIONS[usize::from(self.0)].name
+        self.signature().name
     }
 
     /// Returns whether `type` can return this built-in.
@@ -262,7 +285,7 @@ pub(crate) fn call(
     args: Vec<Val>,
     names: &[Symbol],
 ) -> RuntimeResult<Val> {
-    run(vm, &FUNCTIONS[usize::from(function.0)], args, names, 0)
+    run(vm, function.signature(), args, names, 0)
 }
 
 /// Calls a built-in method. Methods of nodes are dispatched by the VM instead.
@@ -340,7 +363,7 @@ fn run(
     let mut keyword_args = Vec::new();
     for (name, val) in names.iter().zip(keyword_values) {
         let name_str = vm.program.resolve(*name);
-        if !builtin.keywords.contains(&name_str) && builtin.keywords != ANY_KEYWORD {
+        if !builtin.has_keyword(name_str) {
             let mut error = vm_error!(
                 TypeError,
                 "python.no_such_argument",
@@ -354,18 +377,13 @@ fn run(
                     suggestion = *only
                 );
             }
-            if library::is_unsupported_keyword(builtin.name, name_str) {
-                error = unsupported(&format!("{}({name_str}=…)", builtin.name));
-            }
-            return Err(error);
+            return Err(builtin.unsupported_keyword(name_str).unwrap_or(error));
         }
         keyword_args.push((vm.program.shared_name(*name).clone(), val));
     }
     let arg_count = positional.len() - implicit_args;
-    let is_unusual = arg_count > builtin.max_args || (arg_count == 0 && builtin.min_args > 0);
-    if is_unusual && library::has_wider_signature(builtin.name) {
-        let arguments = vec!["…"; arg_count].join(", ");
-        return Err(unsupported(&format!("{}({arguments})", builtin.name)));
+    if let Some(error) = builtin.unsupported_count(arg_count) {
+        return Err(error);
     }
     if arg_count < builtin.min_args {
         let name = builtin.name;

@@ -5,16 +5,14 @@ use quorate_core::msg;
 use super::Compiler;
 use super::expression::has_star;
 use super::suggest::with_suggestion;
-use crate::ast::{
-    Call, CompileResult, Expr, ExprKind, SourceOffset, Symbol, compile_error, unsupported_feature,
-};
-use crate::builtins::library;
+use crate::ast::{Call, Expr, ExprKind, SourceOffset, Symbol};
+use crate::builtins::{BuiltinId, library};
 use crate::bytecode::{Instruction, SPREAD_KEYWORD};
 use crate::value::{Val, str_value};
 
 impl Compiler {
-    pub(super) fn compile_call(&mut self, offset: SourceOffset, call: &Call) -> CompileResult<()> {
-        if let Some(direct_call) = self.resolve_class_call(call)? {
+    pub(super) fn compile_call(&mut self, offset: SourceOffset, call: &Call) {
+        if let Some(direct_call) = self.resolve_class_call(call) {
             return self.compile_call(offset, &direct_call);
         }
         if let Some(getter) = self.attribute_getter(call) {
@@ -40,11 +38,11 @@ impl Compiler {
                         });
                     }
                     ("sleep", [duration], []) => {
-                        self.compile_expr(duration)?;
+                        self.compile_expr(duration);
                         self.builder.emit(offset, Instruction::Sleep);
-                        return Ok(());
+                        return;
                     }
-                    ("sleep", ..) => return compile_error(offset, msg!("python.sleep")),
+                    ("sleep", ..) => self.diagnostics.error(offset, msg!("python.sleep")),
                     _ => {}
                 }
             }
@@ -54,9 +52,9 @@ impl Compiler {
             ExprKind::Attribute(receiver, method)
                 if self.qualified_name(&call.function).is_none() =>
             {
-                self.compile_expr(receiver)?;
-                let (args, keywords) = self.compile_arguments(call)?;
-                let name = self.resolve_method(call.function.offset, method)?;
+                self.compile_expr(receiver);
+                let (args, keywords) = self.compile_arguments(call);
+                let name = self.resolve_method(call.function.offset, method);
                 self.builder.emit(
                     call.function.offset,
                     Instruction::CallMethod(name, args, keywords),
@@ -64,14 +62,41 @@ impl Compiler {
                 if self.is_method(method) {
                     self.builder.emit(offset, Instruction::Await);
                 }
-                return Ok(());
+                return;
             }
             _ => {}
         }
-        self.compile_expr(&call.function)?;
-        let (args, keywords) = self.compile_arguments(call)?;
+        self.check_builtin_call(call);
+        self.compile_expr(&call.function);
+        let (args, keywords) = self.compile_arguments(call);
         self.builder.emit(offset, Instruction::Call(args, keywords));
-        Ok(())
+    }
+
+    /// Notes the arguments that CPython accepts for a built-in function, but that the VM refuses.
+    fn check_builtin_call(&mut self, call: &Call) {
+        let identifier = call
+            .function
+            .as_identifier()
+            .filter(|name| !self.is_user_defined(name));
+        let name = self.qualified_name(&call.function);
+        let Some(function) = name
+            .as_deref()
+            .or(identifier)
+            .and_then(BuiltinId::from_name)
+        else {
+            return;
+        };
+        let signature = function.signature();
+        let keywords = call.keyword_args.iter();
+        let mut errors: Vec<_> = keywords
+            .filter_map(|(name, _)| signature.unsupported_keyword(name))
+            .collect();
+        if !has_star(&call.args) {
+            errors.extend(signature.unsupported_count(call.args.len()));
+        }
+        for error in errors {
+            self.diagnostics.latent(call.function.offset, error.message);
+        }
     }
 
     /// Returns the body of the lambda that `attrgetter("a", …)` stands for. Its parameter's name is
@@ -98,20 +123,18 @@ impl Compiler {
     }
 
     /// Compiles the arguments. Returns their count and the index of the call's keyword list.
-    pub(super) fn compile_arguments(&mut self, call: &Call) -> CompileResult<(u16, u16)> {
+    pub(super) fn compile_arguments(&mut self, call: &Call) -> (u16, u16) {
         let mut names: Vec<Symbol> = Vec::new();
         let mut positional_count = 0;
         if has_star(&call.args) {
-            self.compile_spread(call.function.offset, &call.args, "list")?;
+            self.compile_spread(call.function.offset, &call.args, "list");
             names.push(self.intern(SPREAD_KEYWORD));
         } else {
-            call.args
-                .iter()
-                .try_for_each(|arg| self.compile_expr(arg))?;
+            call.args.iter().for_each(|arg| self.compile_expr(arg));
             positional_count = call.args.len();
         }
         for (name, value) in &call.keyword_args {
-            self.compile_expr(value)?;
+            self.compile_expr(value);
             names.push(self.intern(name));
         }
         let count = positional_count + names.len();
@@ -121,29 +144,26 @@ impl Compiler {
             keywords.push(names);
             keywords.len() - 1
         });
-        Ok((count as u16, index as u16))
+        (count as u16, index as u16)
     }
 
-    /// Interns a method name, or returns an error if no such method exists.
-    pub(super) fn resolve_method(
-        &mut self,
-        offset: SourceOffset,
-        name: &str,
-    ) -> CompileResult<Symbol> {
+    /// Interns a method name, and reports an error if no such method exists.
+    pub(super) fn resolve_method(&mut self, offset: SourceOffset, name: &str) -> Symbol {
         // An attribute may hold a function.
         let attributes = self.attributes.iter().map(String::as_str);
-        if self
+        let exists = self
             .method_names()
             .chain(attributes)
-            .any(|existing| existing == name)
-        {
-            return Ok(self.intern(name));
+            .any(|existing| existing == name);
+        if !exists && library::is_unsupported_attribute(None, name) {
+            self.diagnostics
+                .unsupported_feature(offset, &format!(".{name}()"));
+        } else if !exists {
+            let message = msg!("python.no_method", name = name);
+            let message = with_suggestion(message, name, self.method_names());
+            self.diagnostics.error(offset, message);
         }
-        if library::is_unsupported_attribute(None, name) {
-            return unsupported_feature(offset, &format!(".{name}()"));
-        }
-        let message = msg!("python.no_method", name = name);
-        compile_error(offset, with_suggestion(message, name, self.method_names()))
+        self.intern(name)
     }
 
     /// Matches a call to the named built-in function, unless the program redefines that name.

@@ -8,10 +8,7 @@ use quorate_core::msg;
 use super::names::{assigned_names, used_names};
 use super::records::defines_method;
 use super::{Compiler, Definition};
-use crate::ast::{
-    ClassDef, CompileResult, Expr, ExprKind, FunctionDef, SourceOffset, Stmt, StmtKind, Symbol,
-    compile_error, unsupported_error, unsupported_feature,
-};
+use crate::ast::{ClassDef, Expr, ExprKind, FunctionDef, SourceOffset, Stmt, StmtKind, Symbol};
 use crate::builtins::library::is_special_name;
 use crate::bytecode::{ClassIndex, CodeObject, FunctionIndex, Instruction};
 use crate::class::{ClassId, ClassKind, MethodKind, comparison_of};
@@ -69,19 +66,19 @@ impl Compiler {
         def: &'a ClassDef,
         is_node_class: bool,
         definitions: &mut Vec<Definition<'a>>,
-    ) -> CompileResult<()> {
+    ) {
         if self.class_index(&def.name).is_some() {
-            return unsupported_error(
+            self.diagnostics.unsupported(
                 offset,
                 msg!("python.duplicate_name", name = def.name.as_str()),
             );
         }
-        let mut class = self.inherit(def, is_node_class)?;
+        let mut class = self.inherit(def, is_node_class);
         for decorator in &def.decorators {
             match self.referenced_name(decorator).as_deref() {
                 Some("dataclasses.dataclass") => {}
                 Some("functools.total_ordering") => class.has_total_ordering = true,
-                _ => return self.unsupported_decorator(decorator),
+                _ => self.unsupported_decorator(decorator),
             }
         }
         let index = ClassIndex(self.program.classes.len() as u16);
@@ -95,10 +92,14 @@ impl Compiler {
                 }
                 continue;
             };
-            let code = self.declare_method(method, class.kind)?;
+            let error_count = self.diagnostics.error_count();
+            let code = self.declare_method(method, class.kind);
             let replaced = override_member(&mut class.methods, self.intern(&method.name), code);
-            if replaced.is_some_and(|replaced| replaced >= first_own_function) {
-                return unsupported_error(
+            // A setter, which has just been reported, repeats the name of its property.
+            if replaced.is_some_and(|replaced| replaced >= first_own_function)
+                && self.diagnostics.error_count() == error_count
+            {
+                self.diagnostics.unsupported(
                     method.offset,
                     msg!("python.duplicate_name", name = method.name.as_str()),
                 );
@@ -109,23 +110,19 @@ impl Compiler {
             });
         }
         let is_method = |name: &Symbol| class.methods.iter().any(|(method, _)| method == name);
-        if let Some((name, _)) = class.attributes.iter().find(|(name, _)| is_method(name)) {
+        for (name, _) in class.attributes.iter().filter(|(name, _)| is_method(name)) {
             let name = self.program.resolve(*name);
-            return unsupported_error(offset, msg!("python.duplicate_name", name = name));
+            self.diagnostics
+                .unsupported(offset, msg!("python.duplicate_name", name = name));
         }
         if is_node_class {
             self.program.methods.clone_from(&class.methods);
         }
         self.program.classes.push(class);
-        Ok(())
     }
 
     /// Reserves the function index of a method.
-    fn declare_method(
-        &mut self,
-        def: &FunctionDef,
-        class_kind: ClassKind,
-    ) -> CompileResult<FunctionIndex> {
+    fn declare_method(&mut self, def: &FunctionDef, class_kind: ClassKind) -> FunctionIndex {
         let is_node_class = class_kind == ClassKind::Node;
         let mut kind = MethodKind::Instance;
         for decorator in &def.decorators {
@@ -133,7 +130,10 @@ impl Compiler {
                 (MethodKind::Instance, Some("staticmethod")) => MethodKind::Static,
                 (MethodKind::Instance, Some("classmethod")) => MethodKind::Class,
                 (MethodKind::Instance, Some("property")) => MethodKind::Property,
-                _ => return self.unsupported_decorator(decorator),
+                _ => {
+                    self.unsupported_decorator(decorator);
+                    continue;
+                }
             };
         }
         let name = def.name.as_str();
@@ -144,7 +144,7 @@ impl Compiler {
             _ => !is_special_name(name) || SPECIAL_METHODS.contains(&name),
         };
         if !is_supported {
-            return unsupported_feature(def.offset, name);
+            self.diagnostics.unsupported_feature(def.offset, name);
         }
         let first_param = def.params.first().map(|(name, _)| name.as_str());
         let has_receiver = match kind {
@@ -156,23 +156,24 @@ impl Compiler {
             let message = msg!("python.no_self", name = name);
             // Python allows another name for the receiver.
             if first_param.is_some() && !used_names(&def.body).contains(&"self") {
-                return unsupported_error(def.offset, message);
+                self.diagnostics.unsupported(def.offset, message);
+            } else {
+                self.diagnostics.error(def.offset, message);
             }
-            return compile_error(def.offset, message);
         }
         if let ("write", [_, _, (value, _), ..], true) = (name, &def.params[..], is_node_class) {
             self.value_param.clone_from(value);
         }
         let is_node_method = is_node_class && kind != MethodKind::Static;
-        Ok(self.add_code(CodeObject {
+        self.add_code(CodeObject {
             kind,
             is_node_method,
             ..CodeObject::default()
-        }))
+        })
     }
 
     /// Emits the top-level code that evaluates a class's attributes and its methods' defaults.
-    pub(super) fn compile_class_body(&mut self, def: &ClassDef) -> CompileResult<()> {
+    pub(super) fn compile_class_body(&mut self, def: &ClassDef) {
         let class = self
             .class_index(&def.name)
             .expect("every class is declared");
@@ -186,22 +187,29 @@ impl Compiler {
                     (std::slice::from_ref(target), value)
                 }
                 StmtKind::FunctionDef(method) => {
-                    self.compile_defaults(method)?;
+                    self.compile_defaults(method);
                     continue;
                 }
                 StmtKind::Pass | StmtKind::AnnAssign(.., None) | StmtKind::Import(_) => continue,
                 StmtKind::Expr(docstring) if matches!(docstring.kind, ExprKind::Literal(_)) => {
                     continue;
                 }
-                StmtKind::Class(_) => return unsupported_feature(stmt.offset, "class …: class …"),
-                _ => return unsupported_error(stmt.offset, msg!("python.class_body")),
+                StmtKind::Class(inner) => {
+                    self.reject_nested_class(stmt.offset, inner, "class …: class …");
+                    continue;
+                }
+                _ => {
+                    self.diagnostics
+                        .unsupported(stmt.offset, msg!("python.class_body"));
+                    continue;
+                }
             };
             let names = assigned_names(std::slice::from_ref(stmt));
             for name in &names {
-                self.check_class_attribute(class, name, value)?;
+                self.check_class_attribute(class, name, value);
             }
             let value = if self.program.classes[class.index()].kind == ClassKind::Enum {
-                &self.enum_member(class, &targets[0], value, &mut members)?
+                &self.enum_member(class, &targets[0], value, &mut members)
             } else {
                 value
             };
@@ -213,24 +221,33 @@ impl Compiler {
             self.compile_stmt(&Stmt {
                 offset: stmt.offset,
                 kind: StmtKind::Assign(targets, value.clone()),
-            })?;
+            });
             self.class_body_names
                 .extend(names.into_iter().map(str::to_owned));
         }
         self.current_class = None;
-        Ok(())
+    }
+
+    /// Reports a class that is not at the top level, and the unsupported features in its methods.
+    pub(super) fn reject_nested_class(
+        &mut self,
+        offset: SourceOffset,
+        def: &ClassDef,
+        feature: &str,
+    ) {
+        self.diagnostics.unsupported_feature(offset, feature);
+        for stmt in &def.body {
+            if let StmtKind::FunctionDef(method) = &stmt.kind {
+                self.compile_closure(method);
+            }
+        }
     }
 
     /// Refuses the class attributes that are more than data in CPython: special names, and
     /// functions, which become methods.
-    fn check_class_attribute(
-        &self,
-        class: ClassIndex,
-        name: &str,
-        value: &Expr,
-    ) -> CompileResult<()> {
+    fn check_class_attribute(&mut self, class: ClassIndex, name: &str, value: &Expr) {
         if is_special_name(name) {
-            return unsupported_feature(value.offset, name);
+            return self.diagnostics.unsupported_feature(value.offset, name);
         }
         let is_function = match &value.kind {
             ExprKind::Lambda(..) => true,
@@ -241,9 +258,9 @@ impl Compiler {
             _ => false,
         };
         if is_function && !self.program.classes[class.index()].record.has_field(name) {
-            return unsupported_feature(value.offset, &format!("class …: {name} = function"));
+            self.diagnostics
+                .unsupported_feature(value.offset, &format!("class …: {name} = function"));
         }
-        Ok(())
     }
 
     /// Emits code that pushes the value of a class's name.

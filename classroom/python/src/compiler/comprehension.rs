@@ -2,9 +2,7 @@
 
 use super::Compiler;
 use super::names::{comprehension_parts, for_each_leaf, lambda_names};
-use crate::ast::{
-    CompileResult, Comprehension, ComprehensionKind, Expr, ExprKind, ForClause, SourceOffset,
-};
+use crate::ast::{Comprehension, ComprehensionKind, Expr, ExprKind, ForClause, SourceOffset};
 use crate::builtins::builtin_value;
 use crate::bytecode::Instruction;
 use crate::value::Val;
@@ -16,7 +14,7 @@ impl Compiler {
         &mut self,
         offset: SourceOffset,
         comprehension: &Comprehension,
-    ) -> CompileResult<()> {
+    ) {
         let empty = match comprehension.kind {
             ComprehensionKind::List => Instruction::BuildList(0),
             ComprehensionKind::Generator => Instruction::BuildGenerator,
@@ -31,17 +29,16 @@ impl Compiler {
         // Each loop keeps two values on the stack, above the collection being built.
         let depth = 2 * comprehension.clauses.len() as u16;
         self.compile_loops(comprehension, &mut |compiler| {
-            compiler.compile_expr(&comprehension.element)?;
+            compiler.compile_expr(&comprehension.element);
             let append_op = match &comprehension.value {
                 Some(value) => {
-                    compiler.compile_expr(value)?;
+                    compiler.compile_expr(value);
                     Instruction::InsertPair(depth)
                 }
                 None => Instruction::Append(depth),
             };
             compiler.builder.emit(offset, append_op);
-            Ok(())
-        })
+        });
     }
 
     /// Compiles `any(…)` or `all(…)` with short-circuit evaluation: iteration stops at the first
@@ -52,7 +49,7 @@ impl Compiler {
         offset: SourceOffset,
         is_any: bool,
         iterable: &Expr,
-    ) -> CompileResult<()> {
+    ) {
         let identity;
         let comprehension = match &iterable.kind {
             ExprKind::Comprehension(comprehension)
@@ -67,7 +64,7 @@ impl Compiler {
         };
         let mut exit_jumps = Vec::new();
         self.compile_loops(comprehension, &mut |compiler| {
-            compiler.compile_expr(&comprehension.element)?;
+            compiler.compile_expr(&comprehension.element);
             let body = &mut compiler.builder;
             if is_any {
                 body.emit(offset, Instruction::Not);
@@ -82,13 +79,11 @@ impl Compiler {
             compiler.emit_constant(offset, &Val::Bool(is_any));
             exit_jumps.push(compiler.builder.emit_jump(offset, Instruction::Jump(0)));
             compiler.builder.patch_jump(next);
-            Ok(())
-        })?;
+        });
         self.emit_constant(offset, &Val::Bool(!is_any));
         exit_jumps
             .into_iter()
             .for_each(|jump| self.builder.patch_jump(jump));
-        Ok(())
     }
 
     /// Compiles `next(iterator, default)`. A generator expression is only evaluated up to its first
@@ -98,26 +93,25 @@ impl Compiler {
         offset: SourceOffset,
         iterator: &Expr,
         default: Option<&Expr>,
-    ) -> CompileResult<()> {
+    ) {
         let mut found_jump = 0;
         let default_slot;
         if let ExprKind::Comprehension(generator) = &iterator.kind
             && generator.kind == ComprehensionKind::Generator
         {
-            default_slot = self.compile_to_slot(default)?;
+            default_slot = self.compile_to_slot(default);
             let loop_values = 2 * generator.clauses.len() as u16;
             self.compile_loops(generator, &mut |compiler| {
-                compiler.compile_expr(&generator.element)?;
+                compiler.compile_expr(&generator.element);
                 compiler
                     .builder
                     .emit(offset, Instruction::Rotate(loop_values));
                 compiler.builder.emit(offset, Instruction::Pop(loop_values));
                 found_jump = compiler.builder.emit_jump(offset, Instruction::Jump(0));
-                Ok(())
-            })?;
+            });
         } else {
-            self.compile_expr(iterator)?;
-            default_slot = self.compile_to_slot(default)?;
+            self.compile_expr(iterator);
+            default_slot = self.compile_to_slot(default);
             let exhausted_jump = self.builder.emit_jump(offset, Instruction::Advance(0));
             found_jump = self.builder.emit_jump(offset, Instruction::Jump(0));
             self.builder.patch_jump(exhausted_jump);
@@ -129,26 +123,23 @@ impl Compiler {
             self.builder.emit(offset, Instruction::Raise);
         }
         self.builder.patch_jump(found_jump);
-        Ok(())
     }
 
     /// Evaluates an optional argument into a temporary slot, and returns the slot.
-    fn compile_to_slot(&mut self, argument: Option<&Expr>) -> CompileResult<Option<u16>> {
-        let Some(argument) = argument else {
-            return Ok(None);
-        };
-        self.compile_expr(argument)?;
+    fn compile_to_slot(&mut self, argument: Option<&Expr>) -> Option<u16> {
+        let argument = argument?;
+        self.compile_expr(argument);
         let slot = self.builder.add_slot(None);
         self.builder.emit(argument.offset, Instruction::Store(slot));
-        Ok(Some(slot))
+        Some(slot)
     }
 
     /// Compiles one nested loop per clause, and calls `emit_body` to emit the innermost body.
     fn compile_loops(
         &mut self,
         comprehension: &Comprehension,
-        emit_body: &mut dyn FnMut(&mut Compiler) -> CompileResult<()>,
-    ) -> CompileResult<()> {
+        emit_body: &mut dyn FnMut(&mut Compiler),
+    ) {
         let offset = comprehension.element.offset;
         let shared = lambda_names(comprehension_parts(comprehension));
         let mut cells = Vec::new();
@@ -164,7 +155,7 @@ impl Compiler {
                 }
             });
         }
-        self.compile_clauses(&comprehension.clauses, &cells, emit_body)
+        self.compile_clauses(&comprehension.clauses, &cells, emit_body);
     }
 
     /// `cells` are the names and slots of the loop variables that lambdas share.
@@ -172,15 +163,15 @@ impl Compiler {
         &mut self,
         clauses: &[ForClause],
         cells: &[(&str, u16)],
-        emit_body: &mut dyn FnMut(&mut Compiler) -> CompileResult<()>,
-    ) -> CompileResult<()> {
+        emit_body: &mut dyn FnMut(&mut Compiler),
+    ) {
         let Some((clause, rest)) = clauses.split_first() else {
             return emit_body(self);
         };
         let outer_local_count = self.builder.locals.len();
-        let next = self.compile_loop_header(&clause.target, &clause.iterable, Some(cells))?;
+        let next = self.compile_loop_header(&clause.target, &clause.iterable, Some(cells));
         for condition in &clause.conditions {
-            self.compile_expr(condition)?;
+            self.compile_expr(condition);
             self.builder.emit(condition.offset, Instruction::Not);
             let pass_jump = self
                 .builder
@@ -189,10 +180,9 @@ impl Compiler {
                 .emit(condition.offset, Instruction::Jump(next as u32));
             self.builder.patch_jump(pass_jump);
         }
-        self.compile_clauses(rest, cells, emit_body)?;
+        self.compile_clauses(rest, cells, emit_body);
         self.builder.locals.truncate(outer_local_count);
         self.end_loop(clause.iterable.offset, next);
-        Ok(())
     }
 
     fn end_loop(&mut self, offset: SourceOffset, next: usize) {

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use super::Compiler;
 use super::functions::constant_value;
-use crate::ast::{CompileResult, Expr, unsupported_feature};
+use crate::ast::Expr;
 use crate::bytecode::ClassIndex;
 use crate::class::{ClassId, EnumMember};
 use crate::value::{Val, compare_numbers};
@@ -13,22 +13,25 @@ impl Compiler {
     /// Returns the literal for the member `target = value`, and adds it to the earlier `members`. A
     /// value that one of those has makes `target` an alias of that member.
     pub(super) fn enum_member(
-        &self,
+        &mut self,
         class: ClassIndex,
         target: &Expr,
         value: &Expr,
         members: &mut Vec<Rc<EnumMember>>,
-    ) -> CompileResult<Expr> {
+    ) -> Expr {
         let offset = value.offset;
         let Some(name) = target.as_identifier().filter(|name| !name.starts_with('_')) else {
-            return unsupported_feature(offset, "class …(Enum): _name = …");
+            self.diagnostics
+                .unsupported_feature(offset, "class …(Enum): _name = …");
+            return Expr::literal(offset, Val::None);
         };
         let (constant, feature) = match self.referenced_name(value).as_deref() {
             Some("enum.auto") => (next_auto_value(members), "auto()"),
             _ => (constant_value(value), "class …(Enum): NAME = variable"),
         };
         let Some(constant) = constant else {
-            return unsupported_feature(offset, feature);
+            self.diagnostics.unsupported_feature(offset, feature);
+            return Expr::literal(offset, Val::None);
         };
         let original = members.iter().find(|member| {
             let order = compare_numbers(&member.value, &constant);
@@ -43,7 +46,7 @@ impl Compiler {
             })
         });
         members.push(member.clone());
-        Ok(Expr::literal(offset, Val::EnumMember(member)))
+        Expr::literal(offset, Val::EnumMember(member))
     }
 }
 

@@ -7,16 +7,13 @@ use quorate_core::msg;
 
 use super::Compiler;
 use super::builder::{Block, CodeKind, Exit, FinallyBlock};
-use crate::ast::{
-    CompareOp, CompileResult, Expr, ExprKind, SourceOffset, Stmt, StmtKind, Try, compile_error,
-    unsupported_error, unsupported_feature,
-};
+use crate::ast::{CompareOp, Expr, ExprKind, SourceOffset, Stmt, StmtKind, Try};
 use crate::builtins::builtin_value;
 use crate::bytecode::{ExceptionHandler, Instruction};
 use crate::value::Val;
 
 impl Compiler {
-    pub(super) fn compile_try(&mut self, offset: SourceOffset, stmt: &Try) -> CompileResult<()> {
+    pub(super) fn compile_try(&mut self, offset: SourceOffset, stmt: &Try) {
         if stmt.finally_block.is_empty() {
             return self.compile_try_except(offset, stmt);
         }
@@ -28,7 +25,7 @@ impl Compiler {
             exits: Vec::new(),
         }));
         let start = self.builder.next_pc();
-        self.compile_try_except(offset, stmt)?;
+        self.compile_try_except(offset, stmt);
         self.emit_constant(offset, &Val::None);
         self.builder.emit(offset, Instruction::Store(exit_slot));
         let normal_jump = self.builder.emit_jump(offset, Instruction::Jump(0));
@@ -41,7 +38,7 @@ impl Compiler {
         for (_, jump) in &exits {
             self.builder.patch_jump(*jump);
         }
-        self.compile_block(&stmt.finally_block)?;
+        self.compile_block(&stmt.finally_block);
 
         exits.sort_unstable();
         exits.dedup_by_key(|(exit, _)| *exit);
@@ -57,17 +54,16 @@ impl Compiler {
             self.emit_exit(offset, exit);
             self.builder.patch_jump(next);
         }
-        Ok(())
     }
 
     /// Compiles a `try` statement without its `finally` clause.
-    fn compile_try_except(&mut self, offset: SourceOffset, stmt: &Try) -> CompileResult<()> {
+    fn compile_try_except(&mut self, offset: SourceOffset, stmt: &Try) {
         let start = self.builder.next_pc();
-        self.compile_block(&stmt.body)?;
+        self.compile_block(&stmt.body);
         let end = self.builder.next_pc();
-        self.compile_block(&stmt.else_block)?;
+        self.compile_block(&stmt.else_block);
         if stmt.handlers.is_empty() {
-            return Ok(());
+            return;
         }
         let mut end_jumps = vec![self.builder.emit_jump(offset, Instruction::Jump(0))];
         self.begin_handler(start..end);
@@ -81,7 +77,7 @@ impl Compiler {
                 self.emit_constant(class.offset, &builtin_value("isinstance"));
                 self.builder
                     .emit(class.offset, Instruction::Load(exception_slot));
-                self.compile_expr(class)?;
+                self.compile_expr(class);
                 self.builder.emit(class.offset, Instruction::Call(2, 0));
                 mismatch_jump = Some(
                     self.builder
@@ -89,32 +85,26 @@ impl Compiler {
                 );
             }
             match &clause.target {
-                Some(target) => self.compile_named_handler(target, exception_slot, &clause.body)?,
-                None => self.compile_block(&clause.body)?,
+                Some(target) => self.compile_named_handler(target, exception_slot, &clause.body),
+                None => self.compile_block(&clause.body),
             }
             end_jumps.push(self.builder.emit_jump(offset, Instruction::Jump(0)));
             if let Some(jump) = mismatch_jump {
                 self.builder.patch_jump(jump);
             }
         }
-        self.compile_raise(offset, None)?;
+        self.compile_raise(offset, None);
         self.builder.handled_exceptions.pop();
         for jump in end_jumps {
             self.builder.patch_jump(jump);
         }
-        Ok(())
     }
 
     /// Compiles the body of `except … as target`. However it ends, it leaves `target` unassigned.
-    fn compile_named_handler(
-        &mut self,
-        target: &Expr,
-        exception_slot: u16,
-        body: &[Stmt],
-    ) -> CompileResult<()> {
+    fn compile_named_handler(&mut self, target: &Expr, exception_slot: u16, body: &[Stmt]) {
         let offset = target.offset;
         self.builder.emit(offset, Instruction::Load(exception_slot));
-        self.compile_store(target)?;
+        self.compile_store(target);
         let kind = StmtKind::Assign(vec![target.clone()], Expr::literal(offset, Val::Unbound));
         let protected = Try {
             body: body.to_vec(),
@@ -122,7 +112,7 @@ impl Compiler {
             else_block: Vec::new(),
             finally_block: vec![Stmt { offset, kind }],
         };
-        self.compile_try(offset, &protected)
+        self.compile_try(offset, &protected);
     }
 
     /// Makes the next instruction the handler for exceptions in `range`.
@@ -136,45 +126,35 @@ impl Compiler {
         });
     }
 
-    pub(super) fn compile_raise(
-        &mut self,
-        offset: SourceOffset,
-        exception: Option<&Expr>,
-    ) -> CompileResult<()> {
+    pub(super) fn compile_raise(&mut self, offset: SourceOffset, exception: Option<&Expr>) {
         match (exception, self.builder.handled_exceptions.last()) {
-            (Some(exception), _) => self.compile_expr(exception)?,
+            (Some(exception), _) => self.compile_expr(exception),
             (None, Some(&slot)) => self.builder.emit(offset, Instruction::Load(slot)),
-            (None, None) => return unsupported_error(offset, msg!("python.bare_raise")),
+            (None, None) => self
+                .diagnostics
+                .unsupported(offset, msg!("python.bare_raise")),
         }
         self.emit_exit(offset, Exit::Raise);
-        Ok(())
     }
 
-    pub(super) fn compile_return(
-        &mut self,
-        offset: SourceOffset,
-        value: Option<&Expr>,
-    ) -> CompileResult<()> {
+    pub(super) fn compile_return(&mut self, offset: SourceOffset, value: Option<&Expr>) {
         match (self.builder.kind, value) {
-            (CodeKind::Module, _) => return compile_error(offset, msg!("python.no_function")),
-            (CodeKind::Function, Some(value)) => self.compile_expr(value)?,
+            (CodeKind::Module, _) => self.diagnostics.error(offset, msg!("python.no_function")),
+            (CodeKind::Function, Some(value)) => self.compile_expr(value),
             (CodeKind::Constructor, Some(value))
                 if !matches!(value.kind, ExprKind::Literal(Val::None)) =>
             {
-                return unsupported_feature(offset, "def __init__(…): return …");
+                self.diagnostics
+                    .unsupported_feature(offset, "def __init__(…): return …");
+                self.compile_expr(value);
             }
             _ => self.builder.emit_default_result(offset),
         }
         self.emit_exit(offset, Exit::Return);
-        Ok(())
     }
 
     /// Compiles `break` or `continue`.
-    pub(super) fn compile_loop_exit(
-        &mut self,
-        offset: SourceOffset,
-        exit: Exit,
-    ) -> CompileResult<()> {
+    pub(super) fn compile_loop_exit(&mut self, offset: SourceOffset, exit: Exit) {
         if !self
             .builder
             .blocks
@@ -186,10 +166,11 @@ impl Compiler {
             } else {
                 "continue"
             };
-            return compile_error(offset, msg!("python.no_loop", word = keyword));
+            return self
+                .diagnostics
+                .error(offset, msg!("python.no_loop", word = keyword));
         }
         self.emit_exit(offset, exit);
-        Ok(())
     }
 
     /// Emits an exit, or a jump to the first `finally` clause on its way.

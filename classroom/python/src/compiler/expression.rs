@@ -3,48 +3,48 @@
 use quorate_core::msg;
 
 use super::Compiler;
-
+use super::functions::constant_value;
 use super::suggest::with_suggestion;
-use crate::ast::{
-    BinaryOp, CompareOp, CompileResult, Expr, ExprKind, SourceOffset, compile_error,
-    unsupported_error, unsupported_feature,
-};
-use crate::builtins::{self, builtin_value, library};
+use crate::ast::{BinaryOp, CompareOp, Expr, ExprKind, SourceOffset};
+use crate::builtins::{self, builtin_value, comparisons, format, library};
 use crate::bytecode::{BUILTIN_VARIABLES, Instruction};
 use crate::value::{Val, str_value};
 
 impl Compiler {
     /// Emits code that pushes the value of `expr`.
-    pub(super) fn compile_expr(&mut self, expr: &Expr) -> CompileResult<()> {
+    pub(super) fn compile_expr(&mut self, expr: &Expr) {
         let offset = expr.offset;
         if let Some(name) = self.qualified_name(expr) {
             return self.compile_library_name(offset, &name);
         }
         if let Some(method) = view_used_as_set(expr).filter(|method| !self.is_method(method)) {
-            return unsupported_feature(offset, &format!("….{method}() &, |, -, ==, <= …"));
+            self.diagnostics
+                .unsupported_feature(offset, &format!("….{method}() &, |, -, ==, <= …"));
         }
         match &expr.kind {
             ExprKind::List(items) if has_star(items) => {
-                self.compile_spread(offset, items, "list")?;
+                self.compile_spread(offset, items, "list");
             }
             ExprKind::Tuple(items) if has_star(items) => {
-                self.compile_spread(offset, items, "tuple")?;
+                self.compile_spread(offset, items, "tuple");
             }
-            ExprKind::Set(items) if has_star(items) => self.compile_spread(offset, items, "set")?,
-            ExprKind::Starred(_) => return compile_error(offset, msg!("python.misplaced_star")),
+            ExprKind::Set(items) if has_star(items) => self.compile_spread(offset, items, "set"),
+            ExprKind::Starred(_) => self
+                .diagnostics
+                .error(offset, msg!("python.misplaced_star")),
             ExprKind::Named(target, value) => {
-                self.compile_then_emit(offset, value, Instruction::Duplicate(1))?;
-                self.compile_store(target)?;
+                self.compile_then_emit(offset, value, Instruction::Duplicate(1));
+                self.compile_store(target);
             }
             // A type alias such as `Tuple[int, int]` can only be used in annotations.
             ExprKind::Subscript(generic, _) if self.is_generic_type(generic) => {
                 self.emit_constant(offset, &builtin_value(library::TYPE_ALIAS));
             }
             ExprKind::Literal(value) => self.emit_constant(offset, value),
-            ExprKind::Identifier(name) => self.compile_name(offset, name)?,
-            ExprKind::FString(parts) => self.compile_f_string(offset, parts)?,
+            ExprKind::Identifier(name) => self.compile_name(offset, name),
+            ExprKind::FString(parts) => self.compile_f_string(offset, parts),
             ExprKind::List(items) => {
-                self.compile_collection(offset, items, Instruction::BuildList)?;
+                self.compile_collection(offset, items, Instruction::BuildList);
             }
             ExprKind::Tuple(items) => {
                 let is_value_param = |item: &Expr| matches!(&item.kind, ExprKind::Identifier(name) if *name == self.value_param);
@@ -54,67 +54,66 @@ impl Compiler {
                 ) {
                     self.program.value_position = Some((items.len(), index));
                 }
-                self.compile_collection(offset, items, Instruction::BuildTuple)?;
+                self.compile_collection(offset, items, Instruction::BuildTuple);
             }
             ExprKind::Set(items) => {
-                self.compile_collection(offset, items, Instruction::BuildSet)?;
+                self.compile_collection(offset, items, Instruction::BuildSet);
             }
             ExprKind::Dict(pairs) => {
                 for (key, value) in pairs {
-                    self.compile_expr(key)?;
-                    self.compile_expr(value)?;
+                    self.compile_expr(key);
+                    self.compile_expr(value);
                 }
                 self.builder
                     .emit(offset, Instruction::BuildDict(pairs.len() as u16));
             }
-            ExprKind::Not(operand) => self.compile_then_emit(offset, operand, Instruction::Not)?,
+            ExprKind::Not(operand) => self.compile_then_emit(offset, operand, Instruction::Not),
             ExprKind::Negate(operand) => {
-                self.compile_then_emit(offset, operand, Instruction::Negate)?;
+                self.compile_then_emit(offset, operand, Instruction::Negate);
             }
             ExprKind::Binary(first, rest) => {
-                self.compile_expr(first)?;
+                self.compile_expr(first);
                 for (offset, operator, next) in rest {
-                    self.compile_then_emit(*offset, next, Instruction::Binary(*operator))?;
+                    self.compile_then_emit(*offset, next, Instruction::Binary(*operator));
                 }
             }
-            ExprKind::Compare(first, rest) => self.compile_comparison(first, rest)?,
-            ExprKind::And(parts) => self.compile_short_circuit(false, parts)?,
-            ExprKind::Or(parts) => self.compile_short_circuit(true, parts)?,
+            ExprKind::Compare(first, rest) => self.compile_comparison(first, rest),
+            ExprKind::And(parts) => self.compile_short_circuit(false, parts),
+            ExprKind::Or(parts) => self.compile_short_circuit(true, parts),
             ExprKind::Conditional {
                 condition,
                 if_true,
                 if_false,
             } => {
-                self.compile_expr(condition)?;
+                self.compile_expr(condition);
                 let else_jump = self.builder.emit_jump(offset, Instruction::JumpIfFalse(0));
-                self.compile_expr(if_true)?;
+                self.compile_expr(if_true);
                 let end = self.builder.emit_jump(offset, Instruction::Jump(0));
                 self.builder.patch_jump(else_jump);
-                self.compile_expr(if_false)?;
+                self.compile_expr(if_false);
                 self.builder.patch_jump(end);
             }
-            ExprKind::Attribute(operand, name) => self.compile_attribute(offset, operand, name)?,
+            ExprKind::Attribute(operand, name) => self.compile_attribute(offset, operand, name),
             ExprKind::Subscript(operand, index) => {
-                self.compile_expr(operand)?;
-                self.compile_then_emit(offset, index, Instruction::GetIndex)?;
+                self.compile_expr(operand);
+                self.compile_then_emit(offset, index, Instruction::GetIndex);
             }
             ExprKind::Slice(operand, parts) => {
-                self.compile_expr(operand)?;
+                self.compile_expr(operand);
                 for part in parts {
                     match part {
-                        Some(part) => self.compile_expr(part)?,
+                        Some(part) => self.compile_expr(part),
                         None => self.emit_constant(offset, &Val::None),
                     }
                 }
                 self.builder.emit(offset, Instruction::Slice);
             }
-            ExprKind::Call(call) => self.compile_call(offset, call)?,
-            ExprKind::Lambda(params, body) => self.compile_lambda(offset, params, body)?,
+            ExprKind::Call(call) => self.compile_call(offset, call),
+            ExprKind::Lambda(params, body) => self.compile_lambda(offset, params, body),
             ExprKind::Comprehension(comprehension) => {
-                self.compile_comprehension(offset, comprehension)?;
+                self.compile_comprehension(offset, comprehension);
             }
         }
-        Ok(())
     }
 
     pub(super) fn emit_constant(&mut self, offset: SourceOffset, value: &Val) {
@@ -123,15 +122,9 @@ impl Compiler {
     }
 
     /// Compiles `operand`, then emits `op`.
-    fn compile_then_emit(
-        &mut self,
-        offset: SourceOffset,
-        operand: &Expr,
-        op: Instruction,
-    ) -> CompileResult<()> {
-        self.compile_expr(operand)?;
+    fn compile_then_emit(&mut self, offset: SourceOffset, operand: &Expr, op: Instruction) {
+        self.compile_expr(operand);
         self.builder.emit(offset, op);
-        Ok(())
     }
 
     fn compile_collection(
@@ -139,10 +132,9 @@ impl Compiler {
         offset: SourceOffset,
         items: &[Expr],
         op: fn(u16) -> Instruction,
-    ) -> CompileResult<()> {
-        items.iter().try_for_each(|item| self.compile_expr(item))?;
+    ) {
+        items.iter().for_each(|item| self.compile_expr(item));
         self.builder.emit(offset, op(items.len() as u16));
-        Ok(())
     }
 
     /// Compiles a collection with starred items, such as `(a, *b)`, by building a list first.
@@ -152,42 +144,40 @@ impl Compiler {
         offset: SourceOffset,
         items: &[Expr],
         constructor: &str,
-    ) -> CompileResult<()> {
+    ) {
         self.emit_constant(offset, &builtin_value(constructor));
         self.builder.emit(offset, Instruction::BuildList(0));
         for item in items {
             if let ExprKind::Starred(iterable) = &item.kind {
-                self.compile_then_emit(item.offset, iterable, Instruction::InPlace(BinaryOp::Add))?;
+                self.compile_then_emit(item.offset, iterable, Instruction::InPlace(BinaryOp::Add));
             } else {
-                self.compile_then_emit(item.offset, item, Instruction::Append(0))?;
+                self.compile_then_emit(item.offset, item, Instruction::Append(0));
             }
         }
         self.builder.emit(offset, Instruction::Call(1, 0));
-        Ok(())
     }
 
-    fn compile_f_string(
-        &mut self,
-        offset: SourceOffset,
-        parts: &[(Expr, String)],
-    ) -> CompileResult<()> {
+    fn compile_f_string(&mut self, offset: SourceOffset, parts: &[(Expr, String)]) {
         for (part, spec) in parts {
-            self.compile_expr(part)?;
+            self.compile_expr(part);
             if !spec.is_empty() {
+                if !format::is_supported_spec(spec) {
+                    self.diagnostics
+                        .latent(part.offset, msg!("python.format", format = spec.as_str()));
+                }
                 let spec = self.add_constant(&str_value(spec));
                 self.builder.emit(part.offset, Instruction::Format(spec));
             }
         }
         self.builder
             .emit(offset, Instruction::Concat(parts.len() as u16));
-        Ok(())
     }
 
     /// Compiles `and` (if `jump_if` is false) or `or` (if true), with short-circuit evaluation.
-    fn compile_short_circuit(&mut self, jump_if: bool, parts: &[Expr]) -> CompileResult<()> {
+    fn compile_short_circuit(&mut self, jump_if: bool, parts: &[Expr]) {
         let mut end_jumps = Vec::new();
         for (index, part) in parts.iter().enumerate() {
-            self.compile_expr(part)?;
+            self.compile_expr(part);
             if index + 1 < parts.len() {
                 let jump = Instruction::JumpOrPop { jump_if, target: 0 };
                 end_jumps.push(self.builder.emit_jump(part.offset, jump));
@@ -196,20 +186,24 @@ impl Compiler {
         end_jumps
             .into_iter()
             .for_each(|end| self.builder.patch_jump(end));
-        Ok(())
     }
 
     /// Compiles a comparison chain such as `a < b <= c`. Each middle operand is evaluated once and
     /// kept in a temporary slot.
-    fn compile_comparison(
-        &mut self,
-        first: &Expr,
-        rest: &[(CompareOp, Expr)],
-    ) -> CompileResult<()> {
-        self.compile_expr(first)?;
+    fn compile_comparison(&mut self, first: &Expr, rest: &[(CompareOp, Expr)]) {
+        self.compile_expr(first);
         let mut end_jumps = Vec::new();
+        let mut previous = first;
         for (index, (comparison, next)) in rest.iter().enumerate() {
-            self.compile_expr(next)?;
+            if matches!(comparison, CompareOp::Is | CompareOp::IsNot) {
+                let mut constants = [previous, next].into_iter().filter_map(constant_value);
+                if constants.any(|constant| !comparisons::has_identity(&constant)) {
+                    self.diagnostics
+                        .latent(next.offset, msg!("python.identity"));
+                }
+            }
+            previous = next;
+            self.compile_expr(next);
             if index + 1 == rest.len() {
                 self.builder
                     .emit(next.offset, Instruction::Compare(*comparison));
@@ -230,36 +224,33 @@ impl Compiler {
         end_jumps
             .into_iter()
             .for_each(|end| self.builder.patch_jump(end));
-        Ok(())
     }
 
-    fn compile_attribute(
-        &mut self,
-        offset: SourceOffset,
-        object: &Expr,
-        name: &str,
-    ) -> CompileResult<()> {
-        self.check_not_overridden(offset, object, name)?;
+    fn compile_attribute(&mut self, offset: SourceOffset, object: &Expr, name: &str) {
+        self.check_not_overridden(offset, object, name);
         let is_known = self.attributes.iter().any(|item| item == name) || self.is_method(name);
         if self.is_node_self(object) && !is_known {
             if library::is_special_name(name) {
-                return unsupported_feature(offset, name);
+                return self.diagnostics.unsupported_feature(offset, name);
+            }
+            if BUILTIN_VARIABLES.iter().any(|(value, _)| *value == name) {
+                return self
+                    .diagnostics
+                    .error(offset, msg!("python.without_self", name = name));
             }
             let attributes = self.attributes.iter().map(String::as_str);
             let candidates = attributes.chain(self.method_names());
-            if BUILTIN_VARIABLES.iter().any(|(value, _)| *value == name) {
-                return compile_error(offset, msg!("python.without_self", name = name));
-            }
             let message = msg!("python.never_set", name = name);
-            return compile_error(offset, with_suggestion(message, name, candidates));
+            return self
+                .diagnostics
+                .error(offset, with_suggestion(message, name, candidates));
         }
-        self.compile_expr(object)?;
+        self.compile_expr(object);
         let name = self.intern(name);
         self.builder.emit(offset, Instruction::GetAttribute(name));
-        Ok(())
     }
 
-    fn compile_name(&mut self, offset: SourceOffset, name: &str) -> CompileResult<()> {
+    fn compile_name(&mut self, offset: SourceOffset, name: &str) {
         let builtin_variable = BUILTIN_VARIABLES
             .iter()
             .find(|(candidate, _)| *candidate == name);
@@ -278,32 +269,31 @@ impl Compiler {
             Instruction::LoadConst(self.add_constant(&Val::Function(code)))
         } else if let Some(class) = self.class_index(name) {
             self.emit_class(offset, class);
-            return Ok(());
+            return;
         } else if let Some((_, op)) = builtin_variable {
             *op
         } else if name == "sleep" {
-            return compile_error(offset, msg!("python.sleep"));
+            return self.diagnostics.error(offset, msg!("python.sleep"));
         } else if let Some(value) = library::lookup(name) {
             Instruction::LoadConst(self.add_constant(&value))
         } else {
-            return self.undefined_name_error(offset, name);
+            return self.report_undefined_name(offset, name);
         };
         self.builder.emit(offset, op);
-        Ok(())
     }
 
-    /// Returns the error for an undefined name, with a suggestion if there is one.
-    fn undefined_name_error(&self, offset: SourceOffset, name: &str) -> CompileResult<()> {
+    /// Reports an undefined name, with a suggestion if there is one.
+    fn report_undefined_name(&mut self, offset: SourceOffset, name: &str) {
         if self.is_method(name) || self.attributes.iter().any(|item| item == name) {
             let message = msg!("python.write_self", name = name);
             // `id` is also a built-in function.
             if library::is_unsupported_builtin(name) {
-                return unsupported_error(offset, message);
+                return self.diagnostics.unsupported(offset, message);
             }
-            return compile_error(offset, message);
+            return self.diagnostics.error(offset, message);
         }
         if library::is_unsupported_builtin(name) || self.has_wildcard_import {
-            return unsupported_feature(offset, name);
+            return self.diagnostics.unsupported_feature(offset, name);
         }
         let locals = self.builder.locals.iter().map(|(name, _)| name.as_str());
         let globals = self.program.globals.iter();
@@ -314,7 +304,8 @@ impl Compiler {
             .chain(builtins::function_names())
             .chain(["None", "True", "False"]);
         let message = msg!("python.undefined_name", name = name);
-        compile_error(offset, with_suggestion(message, name, candidates))
+        self.diagnostics
+            .error(offset, with_suggestion(message, name, candidates));
     }
 }
 

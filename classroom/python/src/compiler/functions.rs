@@ -10,19 +10,14 @@ use super::Compiler;
 use super::builder::{CodeBuilder, CodeKind};
 use super::names::{assigned_names, expressions, lambda_names, statements_in_scope, used_names};
 use crate::ast::{
-    CompileResult, Expr, ExprKind, FunctionDef, Param, SourceOffset, Stmt, StmtKind, compile_error,
-    default_values,
+    Expr, ExprKind, FunctionDef, Param, SourceOffset, Stmt, StmtKind, default_values,
 };
 use crate::bytecode::{DefaultValue, FunctionIndex, Instruction};
 use crate::value::Val;
 
 impl Compiler {
     /// Compiles a top-level function or a method into the entry that was declared for it.
-    pub(super) fn compile_declared_function(
-        &mut self,
-        def: &FunctionDef,
-        function: FunctionIndex,
-    ) -> CompileResult<()> {
+    pub(super) fn compile_declared_function(&mut self, def: &FunctionDef, function: FunctionIndex) {
         self.builder = CodeBuilder {
             code: self.program.functions[function.index()].clone(),
             ..CodeBuilder::default()
@@ -31,27 +26,21 @@ impl Compiler {
         if is_helper_method && def.name == "__init__" {
             self.builder.kind = CodeKind::Constructor;
         }
-        self.compile_function_body(def, &[])?;
+        self.compile_function_body(def, &[]);
         let name = self.intern(&def.name);
         self.program.functions[function.index()] =
             std::mem::take(&mut self.builder).finish(name, def.offset);
-        Ok(())
     }
 
-    pub(super) fn compile_nested_function(&mut self, def: &FunctionDef) -> CompileResult<()> {
-        if let Some(decorator) = def.decorators.first() {
-            return self.unsupported_decorator(decorator);
+    pub(super) fn compile_nested_function(&mut self, def: &FunctionDef) {
+        for decorator in &def.decorators {
+            self.unsupported_decorator(decorator);
         }
-        self.compile_closure(def)?;
-        self.compile_store_name(def.offset, &def.name)
+        self.compile_closure(def);
+        self.compile_store_name(def.offset, &def.name);
     }
 
-    pub(super) fn compile_lambda(
-        &mut self,
-        offset: SourceOffset,
-        params: &[Param],
-        body: &Expr,
-    ) -> CompileResult<()> {
+    pub(super) fn compile_lambda(&mut self, offset: SourceOffset, params: &[Param], body: &Expr) {
         let kind = StmtKind::Return(Some(body.clone()));
         self.compile_closure(&FunctionDef {
             name: "lambda".to_owned(),
@@ -61,11 +50,11 @@ impl Compiler {
             is_variadic: false,
             decorators: Vec::new(),
             body: vec![Stmt { offset, kind }],
-        })
+        });
     }
 
     /// Emits code that pushes `def` with the variables that it captures.
-    fn compile_closure(&mut self, def: &FunctionDef) -> CompileResult<()> {
+    pub(super) fn compile_closure(&mut self, def: &FunctionDef) {
         let own_names = local_names(def);
         let global_names = declared_names(&def.body, Declaration::Global);
         let mut captures = Vec::new();
@@ -82,14 +71,14 @@ impl Compiler {
             }
         }
         for default in computed_defaults(def) {
-            self.compile_expr(default)?;
+            self.compile_expr(default);
             captures.push(Capture {
                 name: default_name(default),
                 is_cell: false,
             });
         }
         let outer = std::mem::take(&mut self.builder);
-        self.compile_function_body(def, &captures)?;
+        self.compile_function_body(def, &captures);
         let name = self.intern(&def.name);
         let inner = std::mem::replace(&mut self.builder, outer);
         let code = self.add_code(inner.finish(name, def.offset));
@@ -97,36 +86,25 @@ impl Compiler {
             def.offset,
             Instruction::MakeClosure(code, captures.len() as u16),
         );
-        Ok(())
     }
 
     /// Checks that an enclosing function has each of the variables in a `nonlocal` statement.
-    pub(super) fn check_nonlocal(
-        &self,
-        offset: SourceOffset,
-        names: &[String],
-    ) -> CompileResult<()> {
-        match names
-            .iter()
-            .find(|name| self.builder.find_local(name).is_none())
-        {
-            Some(name) => {
-                compile_error(offset, msg!("python.undefined_name", name = name.as_str()))
+    pub(super) fn check_nonlocal(&mut self, offset: SourceOffset, names: &[String]) {
+        for name in names {
+            if self.builder.find_local(name).is_none() {
+                self.diagnostics
+                    .error(offset, msg!("python.undefined_name", name = name.as_str()));
+                self.add_local(name);
             }
-            None => Ok(()),
         }
     }
 
     /// Compiles `def` into the current builder. Its slots hold the parameters, then the captured
     /// variables, then the other local variables.
-    fn compile_function_body(
-        &mut self,
-        def: &FunctionDef,
-        captures: &[Capture],
-    ) -> CompileResult<()> {
+    fn compile_function_body(&mut self, def: &FunctionDef, captures: &[Capture]) {
         for (index, (name, default)) in def.params.iter().enumerate() {
             if self.builder.find_local(name).is_some() {
-                return compile_error(
+                self.diagnostics.error(
                     def.offset,
                     msg!("python.duplicate_name", name = name.as_str()),
                 );
@@ -135,7 +113,7 @@ impl Compiler {
             if !self.builder.code.is_node_method || index > 0 {
                 let symbol = self.intern(name);
                 self.builder.code.params.push(symbol);
-                self.add_default(def, default.as_ref(), captures)?;
+                self.add_default(def, default.as_ref(), captures);
             }
         }
         let code = &mut self.builder.code;
@@ -152,7 +130,7 @@ impl Compiler {
             }
         }
         self.make_cells(def);
-        self.compile_block(&def.body)
+        self.compile_block(&def.body);
     }
 
     /// Moves the local variables that nested functions and lambdas share into cells.
@@ -176,15 +154,14 @@ impl Compiler {
         }
     }
 
-    fn add_default(
-        &mut self,
-        def: &FunctionDef,
-        default: Option<&Expr>,
-        captures: &[Capture],
-    ) -> CompileResult<()> {
+    fn add_default(&mut self, def: &FunctionDef, default: Option<&Expr>, captures: &[Capture]) {
         let default = match default.map(|default| (default, constant_value(default))) {
-            None if self.builder.code.defaults.is_empty() => return Ok(()),
-            None => return compile_error(def.offset, msg!("python.default_order")),
+            None if self.builder.code.defaults.is_empty() => return,
+            None => {
+                return self
+                    .diagnostics
+                    .error(def.offset, msg!("python.default_order"));
+            }
             Some((_, Some(constant))) => DefaultValue::Constant(constant),
             Some((default, None)) => {
                 let name = default_name(default);
@@ -195,18 +172,16 @@ impl Compiler {
             }
         };
         self.builder.code.defaults.push(default);
-        Ok(())
     }
 
     /// Emits the top-level code that evaluates the defaults of `def` that are not constants.
-    pub(super) fn compile_defaults(&mut self, def: &FunctionDef) -> CompileResult<()> {
+    pub(super) fn compile_defaults(&mut self, def: &FunctionDef) {
         for default in computed_defaults(def) {
-            self.compile_expr(default)?;
+            self.compile_expr(default);
             let index = self.declare_global(&default_name(default));
             self.builder
                 .emit(default.offset, Instruction::StoreGlobal(index));
         }
-        Ok(())
     }
 }
 

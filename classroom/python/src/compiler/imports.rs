@@ -7,10 +7,7 @@ use quorate_core::msg;
 
 use super::Compiler;
 use super::names::all_statements;
-use crate::ast::{
-    CompileResult, Expr, ExprKind, ImportedName, SourceOffset, Stmt, StmtKind, unsupported_error,
-    unsupported_feature,
-};
+use crate::ast::{Expr, ExprKind, ImportedName, SourceOffset, Stmt, StmtKind};
 use crate::builtins::library;
 
 impl Compiler {
@@ -69,22 +66,19 @@ impl Compiler {
             .or_else(|| head.as_identifier().map(str::to_owned))
     }
 
-    pub(super) fn compile_library_name(
-        &mut self,
-        offset: SourceOffset,
-        name: &str,
-    ) -> CompileResult<()> {
+    pub(super) fn compile_library_name(&mut self, offset: SourceOffset, name: &str) {
         let Some(value) = library::lookup(name) else {
             return match name.split_once('.') {
-                Some(("json", _)) => unsupported_error(offset, msg!("python.json", word = name)),
-                Some(("random", "choice" | "choices" | "sample" | "shuffle")) => {
-                    unsupported_error(offset, msg!("python.random_choice", word = name))
-                }
-                _ => unsupported_feature(offset, name),
+                Some(("json", _)) => self
+                    .diagnostics
+                    .unsupported(offset, msg!("python.json", word = name)),
+                Some(("random", "choice" | "choices" | "sample" | "shuffle")) => self
+                    .diagnostics
+                    .unsupported(offset, msg!("python.random_choice", word = name)),
+                _ => self.diagnostics.unsupported_feature(offset, name),
             };
         };
         self.emit_constant(offset, &value);
-        Ok(())
     }
 
     /// Matches a name that is subscripted only to form a type, such as `Optional` or `dict`.
@@ -96,13 +90,16 @@ impl Compiler {
         }
     }
 
-    pub(super) fn unsupported_decorator<T>(&self, decorator: &Expr) -> CompileResult<T> {
+    pub(super) fn unsupported_decorator(&mut self, decorator: &Expr) {
         if matches!(&decorator.kind, ExprKind::Attribute(_, name) if name == "setter") {
-            return unsupported_error(decorator.offset, msg!("python.setter"));
+            return self
+                .diagnostics
+                .unsupported(decorator.offset, msg!("python.setter"));
         }
         let name = self
             .referenced_name(decorator)
             .unwrap_or_else(|| "…".to_owned());
-        unsupported_feature(decorator.offset, &format!("@{name}"))
+        self.diagnostics
+            .unsupported_feature(decorator.offset, &format!("@{name}"));
     }
 }

@@ -5,9 +5,7 @@ use quorate_core::msg;
 
 use super::Compiler;
 use super::records::defines_method;
-use crate::ast::{
-    Call, ClassDef, CompileResult, Expr, ExprKind, SourceOffset, compile_error, unsupported_feature,
-};
+use crate::ast::{Call, ClassDef, Expr, ExprKind, SourceOffset};
 use crate::builtins::library::is_special_name;
 use crate::bytecode::{ClassIndex, FunctionIndex};
 use crate::class::{Class, ClassId, ClassKind, MethodKind};
@@ -16,7 +14,7 @@ use crate::value::Val;
 
 impl Compiler {
     /// Returns a class with the members and the kind that it gets from its base class.
-    pub(super) fn inherit(&self, def: &ClassDef, is_node_class: bool) -> CompileResult<Class> {
+    pub(super) fn inherit(&mut self, def: &ClassDef, is_node_class: bool) -> Class {
         let record = self.record(&def.name).cloned().unwrap_or_default();
         let mut class = Class {
             name: def.name.as_str().into(),
@@ -29,7 +27,8 @@ impl Compiler {
             record,
         };
         if let Some(second) = def.bases.get(1) {
-            return unsupported_feature(second.offset, "class …(A, B)");
+            self.diagnostics
+                .unsupported_feature(second.offset, "class …(A, B)");
         }
         if let Some(base) = def.bases.first() {
             let name = self.referenced_name(base).unwrap_or_default();
@@ -47,36 +46,43 @@ impl Compiler {
             } else if class.record.is_tuple {
                 class.kind = ClassKind::NamedTuple;
             } else if name != "object" && name != "abc.ABC" {
-                return unsupported_feature(base.offset, &format!("class …({name})"));
+                self.diagnostics
+                    .unsupported_feature(base.offset, &format!("class …({name})"));
             }
+        }
+        // In a kind of enum that has just been reported, `auto()` is no further error.
+        let mut base_names = def
+            .bases
+            .iter()
+            .filter_map(|base| self.referenced_name(base));
+        if base_names.any(|name| name.starts_with("enum.")) {
+            class.kind = ClassKind::Enum;
         }
         if is_node_class {
             class.kind = ClassKind::Node;
         } else if class.kind == ClassKind::Node {
-            return unsupported_feature(def.bases[0].offset, "class …(Node)");
+            self.diagnostics
+                .unsupported_feature(def.bases[0].offset, "class …(Node)");
         }
         // Defining `__eq__` removes the hash function, unless `dataclass` generates another.
         let generates_hash =
             class.base.is_none() && class.record.has_equality && class.record.is_frozen;
         class.is_hashable &= generates_hash || !defines_method(def, "__eq__");
         class.is_hashable |= defines_method(def, "__hash__");
-        Ok(class)
+        class
     }
 
     /// Compiles `super().method(…)` as a direct call to the base class's function.
-    pub(super) fn compile_super_call(
-        &mut self,
-        super_call: &Expr,
-        method: &str,
-        call: &Call,
-    ) -> CompileResult<()> {
+    pub(super) fn compile_super_call(&mut self, super_call: &Expr, method: &str, call: &Call) {
         let offset = super_call.offset;
         let Some(class) = self.current_class else {
-            return compile_error(offset, msg!("python.undefined_name", name = "super"));
+            return self
+                .diagnostics
+                .error(offset, msg!("python.undefined_name", name = "super"));
         };
         let class = &self.program.classes[class.index()];
         if !has_implicit_arguments(super_call, &class.name) {
-            return unsupported_feature(offset, "super(…)");
+            self.diagnostics.unsupported_feature(offset, "super(…)");
         }
         let base = class.base;
         let kind = class.kind;
@@ -85,69 +91,67 @@ impl Compiler {
         if let Some(code) = base.and_then(|base| self.program.method_of(base, method)) {
             let mut call = direct_call(code, call);
             match (kind, self.program.code(code).kind) {
-                (_, MethodKind::Property) => return unsupported_feature(offset, &feature),
+                (_, MethodKind::Property) => self.diagnostics.unsupported_feature(offset, &feature),
                 (ClassKind::Node, _) | (_, MethodKind::Static) => {}
                 (_, MethodKind::Instance) => call.args.insert(0, receiver),
-                (_, MethodKind::Class) => return unsupported_feature(offset, &feature),
+                (_, MethodKind::Class) => self.diagnostics.unsupported_feature(offset, &feature),
             }
             return self.compile_call(offset, &call);
         }
         if !is_special_name(method) {
-            return compile_error(offset, msg!("python.no_method", name = method));
+            self.diagnostics
+                .error(offset, msg!("python.no_method", name = method));
+            self.compile_arguments(call);
+            return;
         }
         match (method, kind, &call.args[..], &call.keyword_args[..]) {
             ("__init__", ClassKind::Exception, args, []) => {
                 let kind = ExprKind::Tuple(args.to_vec());
-                self.compile_expr(&Expr { offset, kind })?;
-                self.compile_store(&receiver.attribute("args"))?;
+                self.compile_expr(&Expr { offset, kind });
+                self.compile_store(&receiver.attribute("args"));
             }
             ("__init__", _, [], []) => {}
-            _ => return unsupported_feature(offset, &feature),
+            _ => {
+                self.diagnostics.unsupported_feature(offset, &feature);
+                self.compile_arguments(call);
+            }
         }
         self.emit_constant(offset, &Val::None);
-        Ok(())
     }
 
     /// Rewrites `Base.method(self, …)` as a direct call if `Base` is the node class or one of its
     /// bases. Such a name evaluates to the node, which would call the most derived method.
-    pub(super) fn resolve_class_call(&self, call: &Call) -> CompileResult<Option<Call>> {
+    pub(super) fn resolve_class_call(&mut self, call: &Call) -> Option<Call> {
         let offset = call.function.offset;
         if let Some(class) = self.node_class(&call.function) {
             let name = &self.program.classes[class.index()].name;
-            return unsupported_feature(offset, &format!("{name}(…)"));
+            self.diagnostics
+                .unsupported_feature(offset, &format!("{name}(…)"));
         }
         let ExprKind::Attribute(receiver, method) = &call.function.kind else {
-            return Ok(None);
+            return None;
         };
         let class = self.node_class(receiver).map(ClassId::Defined);
-        let Some(code) = class.and_then(|class| self.program.method_of(class, method)) else {
-            return Ok(None);
-        };
+        let code = self.program.method_of(class?, method)?;
         let passes_self = call.args.first().is_some_and(|arg| self.is_node_self(arg));
         let mut call = direct_call(code, call);
         match self.program.code(code).kind {
             MethodKind::Static | MethodKind::Class => {}
             MethodKind::Instance if passes_self => drop(call.args.remove(0)),
             _ => {
-                return self
-                    .check_not_overridden(offset, receiver, method)
-                    .map(|()| None);
+                self.check_not_overridden(offset, receiver, method);
+                return None;
             }
         }
-        Ok(Some(call))
+        Some(call)
     }
 
     /// Refuses `Base.name` if the node class overrides that member of its base, since the node has
     /// only the overriding one.
-    pub(super) fn check_not_overridden(
-        &self,
-        offset: SourceOffset,
-        object: &Expr,
-        name: &str,
-    ) -> CompileResult<()> {
+    pub(super) fn check_not_overridden(&mut self, offset: SourceOffset, object: &Expr, name: &str) {
         let named = self.node_class(object);
         let Some(base) = named.filter(|_| named != self.class_body()) else {
-            return Ok(());
+            return;
         };
         let classes = &self.program.classes;
         let member = |class: ClassIndex| {
@@ -163,9 +167,9 @@ impl Compiler {
         });
         if is_overridden {
             let base = &classes[base.index()].name;
-            return unsupported_feature(offset, &format!("{base}.{name}"));
+            self.diagnostics
+                .unsupported_feature(offset, &format!("{base}.{name}"));
         }
-        Ok(())
     }
 
     /// Returns the class that `expr` names, if that is the node class or one of its bases.

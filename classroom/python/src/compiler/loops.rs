@@ -4,7 +4,7 @@ use super::Compiler;
 use super::builder::{Block, LoopBlock};
 use super::expression::has_star;
 use super::names::for_each_leaf;
-use crate::ast::{BinaryOp, CompileResult, Expr, ExprKind, ForLoop, SourceOffset, Stmt};
+use crate::ast::{BinaryOp, Expr, ExprKind, ForLoop, SourceOffset, Stmt};
 use crate::bytecode::Instruction;
 use crate::value::Val;
 
@@ -15,23 +15,19 @@ impl Compiler {
         condition: &Expr,
         body: &[Stmt],
         else_block: &[Stmt],
-    ) -> CompileResult<()> {
+    ) {
         let head = self.builder.next_pc();
-        self.compile_expr(condition)?;
+        self.compile_expr(condition);
         let end = self.builder.emit_jump(offset, Instruction::JumpIfFalse(0));
-        let break_jumps = self.compile_loop_body(offset, head, 0, body)?;
-        self.finish_loop(end, break_jumps, else_block)
+        let break_jumps = self.compile_loop_body(offset, head, 0, body);
+        self.finish_loop(end, break_jumps, else_block);
     }
 
-    pub(super) fn compile_for(
-        &mut self,
-        offset: SourceOffset,
-        for_loop: &ForLoop,
-    ) -> CompileResult<()> {
-        let end = self.compile_loop_header(&for_loop.target, &for_loop.iterable, None)?;
+    pub(super) fn compile_for(&mut self, offset: SourceOffset, for_loop: &ForLoop) {
+        let end = self.compile_loop_header(&for_loop.target, &for_loop.iterable, None);
         let head = end as u32;
-        let break_jumps = self.compile_loop_body(offset, head, 2, &for_loop.body)?;
-        self.finish_loop(end, break_jumps, &for_loop.else_block)
+        let break_jumps = self.compile_loop_body(offset, head, 2, &for_loop.body);
+        self.finish_loop(end, break_jumps, &for_loop.else_block);
     }
 
     /// Emits code that starts a loop and assigns its next item to `target`. Returns the index of the
@@ -44,15 +40,14 @@ impl Compiler {
         target: &Expr,
         iterable: &Expr,
         comprehension_cells: Option<&[(&str, u16)]>,
-    ) -> CompileResult<usize> {
+    ) -> usize {
         let offset = iterable.offset;
         let enumerated = self.match_enumerate(target, iterable);
         let counter = enumerated
             .as_ref()
             .map(|parts| self.init_counter(offset, parts));
-        let counter = counter.transpose()?;
         let iterable = enumerated.as_ref().map_or(iterable, |parts| parts.iterable);
-        self.compile_expr(iterable)?;
+        self.compile_expr(iterable);
         let consume = self.is_ask_call(iterable);
         self.builder
             .emit(offset, Instruction::StartLoop { consume });
@@ -68,7 +63,8 @@ impl Compiler {
             }
         });
         let Some((slot, parts)) = counter.zip(enumerated) else {
-            return self.compile_store(target).map(|()| next);
+            self.compile_store(target);
+            return next;
         };
         self.builder.emit(offset, Instruction::Load(slot));
         self.emit_constant(offset, &Val::Int(1));
@@ -76,9 +72,9 @@ impl Compiler {
             .emit(offset, Instruction::Binary(BinaryOp::Add));
         self.builder.emit(offset, Instruction::Duplicate(1));
         self.builder.emit(offset, Instruction::Store(slot));
-        self.compile_store(parts.index_target)?;
-        self.compile_store(parts.item)?;
-        Ok(next)
+        self.compile_store(parts.index_target);
+        self.compile_store(parts.item);
+        next
     }
 
     /// Matches `for i, item in enumerate(iterable, start)`. Such a loop is compiled inline so that
@@ -115,13 +111,9 @@ impl Compiler {
     }
 
     /// Allocates a temporary slot for the `enumerate` counter and initializes it to `start - 1`.
-    fn init_counter(
-        &mut self,
-        offset: SourceOffset,
-        enumerated: &EnumerateLoop<'_>,
-    ) -> CompileResult<u16> {
+    fn init_counter(&mut self, offset: SourceOffset, enumerated: &EnumerateLoop<'_>) -> u16 {
         match enumerated.start {
-            Some(start) => self.compile_expr(start)?,
+            Some(start) => self.compile_expr(start),
             None => self.emit_constant(offset, &Val::Int(0)),
         }
         self.emit_constant(offset, &Val::Int(1));
@@ -129,7 +121,7 @@ impl Compiler {
             .emit(offset, Instruction::Binary(BinaryOp::Subtract));
         let slot = self.builder.add_slot(None);
         self.builder.emit(offset, Instruction::Store(slot));
-        Ok(slot)
+        slot
     }
 
     /// Compiles a loop body and returns its unpatched `break` jumps.
@@ -139,34 +131,28 @@ impl Compiler {
         head: u32,
         stack_size: u16,
         body: &[Stmt],
-    ) -> CompileResult<Vec<usize>> {
+    ) -> Vec<usize> {
         let break_jumps = Vec::new();
         self.builder.blocks.push(Block::Loop(LoopBlock {
             head,
             break_jumps,
             stack_size,
         }));
-        self.compile_block(body)?;
+        self.compile_block(body);
         self.builder.emit(offset, Instruction::Jump(head));
         match self.builder.blocks.pop() {
-            Some(Block::Loop(block)) => Ok(block.break_jumps),
+            Some(Block::Loop(block)) => block.break_jumps,
             _ => unreachable!("the loop was pushed above"),
         }
     }
 
     /// Compiles the `else` block and patches the `break` jumps to skip it.
-    fn finish_loop(
-        &mut self,
-        end: usize,
-        break_jumps: Vec<usize>,
-        else_block: &[Stmt],
-    ) -> CompileResult<()> {
+    fn finish_loop(&mut self, end: usize, break_jumps: Vec<usize>, else_block: &[Stmt]) {
         self.builder.patch_jump(end);
-        self.compile_block(else_block)?;
+        self.compile_block(else_block);
         break_jumps
             .into_iter()
             .for_each(|exit| self.builder.patch_jump(exit));
-        Ok(())
     }
 }
 

@@ -20,15 +20,15 @@ pub(crate) mod suggest;
 use quorate_core::msg;
 
 use crate::ast::{
-    CompareOp, CompileResult, ExprKind, FunctionDef, ImportedName, SourceOffset, Stmt, StmtKind,
-    Symbol, compile_error, unsupported_error,
+    CompareOp, CompileError, CompileResult, ExprKind, FunctionDef, ImportedName, SourceOffset,
+    Stmt, StmtKind, Symbol,
 };
 use crate::builtins;
 use crate::bytecode::{
     BUILTIN_ATTRIBUTES, ClassIndex, CodeObject, FunctionIndex, GlobalIndex, Program,
 };
 use crate::class::Record;
-use crate::error::ErrorCategory;
+use crate::diagnostics::Diagnostics;
 use crate::parser::parse;
 use crate::value::{Val, str_value};
 use builder::{CodeBuilder, CodeKind};
@@ -37,46 +37,49 @@ use names::{all_statements, assigned_attributes, assigned_names};
 /// The maximum length of a program, in characters.
 pub(crate) const MAX_SOURCE_CHARS: usize = 20_000;
 
-/// Compiles source code to a [`Program`], or returns the first error. An unsupported feature takes
-/// precedence, since it can cause errors elsewhere: the methods of an unknown library are unknown too.
+/// Compiles source code to a [`Program`], or returns one error. An unsupported feature takes
+/// precedence over other errors, and [`unsupported_features`] returns them all.
 pub fn compile(source: &str) -> CompileResult<Program> {
-    if let Some((offset, _)) = source.char_indices().nth(MAX_SOURCE_CHARS) {
-        let max_chars = MAX_SOURCE_CHARS as u32;
-        return unsupported_error(
-            SourceOffset(offset as u32),
-            msg!("python.program_too_long", max = max_chars),
-        );
-    }
-    let mut statements = parse(source)?;
-    statements.retain(|stmt| !is_main_guard(stmt));
     let mut compiler = Compiler::default();
-    compiler.program.source = source.to_owned();
-    compiler.declare_imports(&statements);
-    for stmt in &mut statements {
-        compiler.lower_record(stmt)?;
+    let parsed = compiler.compile_source(source);
+    if let Some(error) = compiler.diagnostics.main_error() {
+        return Err(error.clone());
     }
-    let definitions = compiler.declare(&statements)?;
-    let mut errors = Vec::new();
-    for (function, definition) in (0..).map(FunctionIndex).zip(&definitions) {
-        compiler.current_class = definition.class;
-        errors.extend(
-            compiler
-                .compile_declared_function(definition.def, function)
-                .err(),
-        );
-    }
-    compiler.current_class = None;
-    errors.extend(compiler.compile_module(&statements).err());
-    let errors = errors.into_iter();
-    if let Some(error) = errors.min_by_key(|error| error.category != ErrorCategory::Unsupported) {
-        return Err(error);
-    }
+    parsed?;
     let mut program = compiler.program;
     program
         .functions
         .iter_mut()
         .for_each(CodeObject::compute_liveness);
     Ok(program)
+}
+
+/// Returns the unsupported features that can be found without running a program, in the order of the
+/// source and once per line. If a syntax error has ended the search, it is among them.
+///
+/// A program that compiles can also have some, which stop it only if it reaches them.
+pub fn unsupported_features(source: &str) -> Vec<CompileError> {
+    let mut compiler = Compiler::default();
+    let syntax_error = compiler.compile_source(source).err();
+    let mut errors = compiler.diagnostics.into_unsupported();
+    errors.extend(syntax_error);
+    errors.sort_by_key(|error| error.offset.0);
+    let is_same_line = |a: &CompileError, b: &CompileError| {
+        !source.as_bytes()[a.offset.0 as usize..b.offset.0 as usize].contains(&b'\n')
+    };
+    let mut distinct: Vec<CompileError> = Vec::new();
+    for line in errors.chunk_by(is_same_line) {
+        let start = distinct.len();
+        for error in line {
+            if distinct[start..]
+                .iter()
+                .all(|other| other.message != error.message)
+            {
+                distinct.push(error.clone());
+            }
+        }
+    }
+    distinct
 }
 
 /// Matches `if __name__ == "__main__":`, whose body never runs on a node.
@@ -108,6 +111,7 @@ struct Definition<'a> {
 #[derive(Default)]
 struct Compiler {
     program: Program,
+    diagnostics: Diagnostics,
     /// The name and index of each top-level function.
     functions: Vec<(String, FunctionIndex)>,
     imports: Vec<ImportedName>,
@@ -128,9 +132,35 @@ struct Compiler {
 }
 
 impl Compiler {
+    /// Fills in the program and the diagnostics, unless the source cannot be parsed.
+    fn compile_source(&mut self, source: &str) -> CompileResult<()> {
+        if let Some((offset, _)) = source.char_indices().nth(MAX_SOURCE_CHARS) {
+            let message = msg!("python.program_too_long", max = MAX_SOURCE_CHARS as u32);
+            return Err(CompileError::unsupported(
+                SourceOffset(offset as u32),
+                message,
+            ));
+        }
+        let mut statements = parse(source, &mut self.diagnostics)?;
+        statements.retain(|stmt| !is_main_guard(stmt));
+        self.program.source = source.to_owned();
+        self.declare_imports(&statements);
+        for stmt in &mut statements {
+            self.lower_record(stmt);
+        }
+        let definitions = self.declare(&statements);
+        for (function, definition) in (0..).map(FunctionIndex).zip(&definitions) {
+            self.current_class = definition.class;
+            self.compile_declared_function(definition.def, function);
+        }
+        self.current_class = None;
+        self.compile_module(&statements);
+        Ok(())
+    }
+
     /// Declares all classes, functions, attributes and globals up front, so that uses may precede
     /// definitions. Returns the functions and methods in the order of their indices.
-    fn declare<'a>(&mut self, statements: &'a [Stmt]) -> CompileResult<Vec<Definition<'a>>> {
+    fn declare<'a>(&mut self, statements: &'a [Stmt]) -> Vec<Definition<'a>> {
         self.program.consts.push(Val::None);
         self.program.keywords.push(Vec::new());
         for attribute in BUILTIN_ATTRIBUTES {
@@ -144,10 +174,10 @@ impl Compiler {
             match &stmt.kind {
                 StmtKind::Class(class) => {
                     let is_node_class = node_classes.contains(&class.name.as_str());
-                    self.declare_class(stmt.offset, class, is_node_class, &mut definitions)?;
+                    self.declare_class(stmt.offset, class, is_node_class, &mut definitions);
                 }
                 StmtKind::FunctionDef(def) => {
-                    self.declare_function(def)?;
+                    self.declare_function(def);
                     definitions.push(Definition { def, class: None });
                 }
                 _ => {
@@ -164,42 +194,42 @@ impl Compiler {
                 }
             }
         }
-        statements
-            .iter()
-            .try_for_each(|stmt| self.check_not_rebound(stmt))?;
-        if self.program.methods.is_empty() {
-            return compile_error(SourceOffset(0), msg!("python.no_class"));
+        for stmt in statements {
+            self.check_not_rebound(stmt);
         }
-        Ok(definitions)
+        if self.program.methods.is_empty() {
+            self.diagnostics
+                .error(SourceOffset(0), msg!("python.no_class"));
+        }
+        definitions
     }
 
     /// Refuses a function or class whose name is also bound to something else. Its uses are resolved
     /// at compile time, so they cannot depend on which binding came last.
-    fn check_not_rebound(&self, stmt: &Stmt) -> CompileResult<()> {
+    fn check_not_rebound(&mut self, stmt: &Stmt) {
         let (name, has_namesake) = match &stmt.kind {
             StmtKind::FunctionDef(def) => (&*def.name, self.class_index(&def.name).is_some()),
             StmtKind::Class(class) => (&*class.name, self.function_index(&class.name).is_some()),
-            _ => return Ok(()),
+            _ => return,
         };
         if has_namesake || self.global_index(name).is_some() {
-            return unsupported_error(stmt.offset, msg!("python.duplicate_name", name = name));
+            self.diagnostics
+                .unsupported(stmt.offset, msg!("python.duplicate_name", name = name));
         }
-        Ok(())
     }
 
-    fn declare_function(&mut self, def: &FunctionDef) -> CompileResult<()> {
-        if let Some(decorator) = def.decorators.first() {
-            return self.unsupported_decorator(decorator);
+    fn declare_function(&mut self, def: &FunctionDef) {
+        for decorator in &def.decorators {
+            self.unsupported_decorator(decorator);
         }
         if self.function_index(&def.name).is_some() {
-            return unsupported_error(
+            self.diagnostics.unsupported(
                 def.offset,
                 msg!("python.duplicate_name", name = def.name.as_str()),
             );
         }
         let code = self.add_code(CodeObject::default());
         self.functions.push((def.name.clone(), code));
-        Ok(())
     }
 
     /// Returns the index of a global, adding it if necessary.
@@ -219,14 +249,14 @@ impl Compiler {
         slot
     }
 
-    fn compile_module(&mut self, statements: &[Stmt]) -> CompileResult<()> {
+    fn compile_module(&mut self, statements: &[Stmt]) {
         self.builder = CodeBuilder::default();
         self.builder.kind = CodeKind::Module;
         for stmt in statements {
             match &stmt.kind {
-                StmtKind::FunctionDef(def) => self.compile_defaults(def)?,
-                StmtKind::Class(class) => self.compile_class_body(class)?,
-                _ => self.compile_stmt(stmt)?,
+                StmtKind::FunctionDef(def) => self.compile_defaults(def),
+                StmtKind::Class(class) => self.compile_class_body(class),
+                _ => self.compile_stmt(stmt),
             }
         }
         if !self.builder.code.ops.is_empty() {
@@ -234,7 +264,6 @@ impl Compiler {
             let code = std::mem::take(&mut self.builder).finish(name, SourceOffset(0));
             self.program.module = Some(self.add_code(code));
         }
-        Ok(())
     }
 
     fn add_code(&mut self, code: CodeObject) -> FunctionIndex {

@@ -5,11 +5,9 @@ use std::rc::Rc;
 use super::Compiler;
 use super::functions::constant_value;
 use super::names::collect_names;
-use crate::ast::{
-    ClassDef, CompareOp, CompileResult, Expr, ExprKind, FunctionDef, SourceOffset, Stmt, StmtKind,
-    unsupported_feature,
-};
+use crate::ast::{ClassDef, CompareOp, Expr, ExprKind, FunctionDef, SourceOffset, Stmt, StmtKind};
 use crate::class::{Record, comparison_of};
+use crate::diagnostics::Diagnostics;
 use crate::value::Val;
 
 /// The default of a field that has a `default_factory`, which tells `__init__` to call it.
@@ -45,7 +43,7 @@ impl Compiler {
     }
 
     /// Rewrites a top-level statement that defines a record. Leaves any other unchanged.
-    pub(super) fn lower_record(&mut self, stmt: &mut Stmt) -> CompileResult<()> {
+    pub(super) fn lower_record(&mut self, stmt: &mut Stmt) {
         if let StmtKind::Assign(targets, value) = &stmt.kind
             && let [target] = &targets[..]
             && let Some(name) = target.as_identifier()
@@ -60,19 +58,19 @@ impl Compiler {
         }
         let offset = stmt.offset;
         let StmtKind::Class(class) = &mut stmt.kind else {
-            return Ok(());
+            return;
         };
-        let Some((mut record, fields)) = self.parse_record(class)? else {
+        let Some((mut record, fields)) = self.parse_record(class) else {
             let base = class.bases.first().and_then(Expr::as_identifier);
             if let Some(record) = base.and_then(|base| self.record(base)).cloned() {
-                check_methods(class, &record)?;
+                check_methods(class, &record, &mut self.diagnostics);
                 self.records.push((class.name.clone(), record));
             }
-            return Ok(());
+            return;
         };
-        check_methods(class, &record)?;
+        check_methods(class, &record, &mut self.diagnostics);
         for field in &fields {
-            check_field(field, &fields, &record, offset)?;
+            check_field(field, &fields, &record, offset, &mut self.diagnostics);
             let name = Rc::<str>::from(field.name.as_str());
             record
                 .compared_fields
@@ -90,11 +88,10 @@ impl Compiler {
             class.body.push(Stmt { offset, kind });
         }
         self.records.push((class.name.clone(), record));
-        Ok(())
     }
 
     /// Returns the options and the fields of a dataclass or named tuple, or `None` for another class.
-    fn parse_record(&self, class: &mut ClassDef) -> CompileResult<Option<(Record, Vec<Field>)>> {
+    fn parse_record(&mut self, class: &mut ClassDef) -> Option<(Record, Vec<Field>)> {
         let base = class.bases.first();
         let base = base.map(|base| (base, self.referenced_name(base).unwrap_or_default()));
         let dataclass = class.decorators.iter().find(|decorator| {
@@ -106,23 +103,26 @@ impl Compiler {
             ..Record::default()
         };
         let record = match (dataclass, base) {
-            (Some(_), Some((base, name))) if name != "object" => {
-                return unsupported_feature(base.offset, &format!("@dataclass class …({name})"));
+            (Some(decorator), base) => {
+                if let Some((base, name)) = base.filter(|(_, name)| name != "object") {
+                    self.diagnostics
+                        .unsupported_feature(base.offset, &format!("@dataclass class …({name})"));
+                }
+                dataclass_options(decorator, &mut self.diagnostics)
             }
-            (Some(decorator), _) => dataclass_options(decorator)?,
             (None, Some((_, name))) if name == "typing.NamedTuple" => tuple,
             (None, Some((base, _))) => {
                 let names = self.named_tuple_fields(base);
-                return Ok(names.map(|names| (tuple, names.into_iter().map(Field::new).collect())));
+                return names.map(|names| (tuple, names.into_iter().map(Field::new).collect()));
             }
-            (None, None) => return Ok(None),
+            (None, None) => return None,
         };
-        let fields = self.annotated_fields(&mut class.body, &record)?;
-        Ok(Some((record, fields)))
+        let fields = self.annotated_fields(&mut class.body, &record);
+        Some((record, fields))
     }
 
     /// Returns the fields that a class body declares, and replaces each `field(…)` with its default.
-    fn annotated_fields(&self, body: &mut [Stmt], record: &Record) -> CompileResult<Vec<Field>> {
+    fn annotated_fields(&mut self, body: &mut [Stmt], record: &Record) -> Vec<Field> {
         let mut fields = Vec::new();
         for stmt in body {
             let StmtKind::AnnAssign(target, annotation, value) = &mut stmt.kind else {
@@ -134,7 +134,8 @@ impl Compiler {
             match self.annotation_name(annotation).as_str() {
                 "ClassVar" if !record.is_tuple => continue,
                 marker @ ("ClassVar" | "InitVar" | "KW_ONLY") => {
-                    return unsupported_feature(annotation.offset, marker);
+                    self.diagnostics
+                        .unsupported_feature(annotation.offset, marker);
                 }
                 _ => {}
             }
@@ -144,13 +145,13 @@ impl Compiler {
                     && self.referenced_name(value).as_deref() == Some("dataclasses.field")
             };
             match value.take_if(is_field_call) {
-                Some(call) => apply_field_options(&mut field, &call)?,
+                Some(call) => apply_field_options(&mut field, &call, &mut self.diagnostics),
                 None => field.default = value.take(),
             }
             value.clone_from(&field.default);
             fields.push(field);
         }
-        Ok(fields)
+        fields
     }
 
     /// Returns the unqualified name of a type such as `typing.ClassVar[int]`, which may be quoted.
@@ -193,29 +194,29 @@ impl Compiler {
     }
 }
 
-fn dataclass_options(decorator: &Expr) -> CompileResult<Record> {
+fn dataclass_options(decorator: &Expr, diagnostics: &mut Diagnostics) -> Record {
     let mut record = Record {
         has_equality: true,
         ..Record::default()
     };
-    for (option, value) in keyword_arguments(decorator, "dataclass")? {
+    for (option, value) in keyword_arguments(decorator, "dataclass", diagnostics) {
         match (option.as_str(), constant_value(value)) {
             ("eq", Some(Val::Bool(flag))) => record.has_equality = flag,
             ("order", Some(Val::Bool(flag))) => record.has_order = flag,
             ("frozen", Some(Val::Bool(flag))) => record.is_frozen = flag,
             // Instances are always printed with their attributes.
             ("repr", Some(_)) => {}
-            _ => return unsupported_feature(value.offset, &format!("dataclass({option}=…)")),
+            _ => diagnostics.unsupported_feature(value.offset, &format!("dataclass({option}=…)")),
         }
     }
     if record.has_order && !record.has_equality {
-        return unsupported_feature(decorator.offset, "dataclass(order=True, eq=False)");
+        diagnostics.unsupported_feature(decorator.offset, "dataclass(order=True, eq=False)");
     }
-    Ok(record)
+    record
 }
 
-fn apply_field_options(field: &mut Field, call: &Expr) -> CompileResult<()> {
-    for (option, value) in keyword_arguments(call, "field")? {
+fn apply_field_options(field: &mut Field, call: &Expr, diagnostics: &mut Diagnostics) {
+    for (option, value) in keyword_arguments(call, "field", diagnostics) {
         match (option.as_str(), constant_value(value)) {
             ("default", _) if field.factory.is_none() => field.default = Some(value.clone()),
             ("default_factory", _) if field.default.is_none() => {
@@ -224,10 +225,9 @@ fn apply_field_options(field: &mut Field, call: &Expr) -> CompileResult<()> {
             ("init", Some(Val::Bool(flag))) => field.is_param = flag,
             ("compare", Some(Val::Bool(flag))) => field.is_compared = flag,
             ("repr", Some(_)) => {}
-            _ => return unsupported_feature(value.offset, &format!("field({option}=…)")),
+            _ => diagnostics.unsupported_feature(value.offset, &format!("field({option}=…)")),
         }
     }
-    Ok(())
 }
 
 /// Refuses a field that the generated `__init__` cannot treat as CPython's does.
@@ -236,23 +236,23 @@ fn check_field(
     fields: &[Field],
     record: &Record,
     offset: SourceOffset,
-) -> CompileResult<()> {
+    diagnostics: &mut Diagnostics,
+) {
     if let Some(factory) = &field.factory {
         let mut names = Vec::new();
         collect_names(factory, &mut names);
         // The parameter for that field would hide the name.
         if let Some(Field { name, .. }) = fields.iter().find(|field| names.contains(&&*field.name))
         {
-            return unsupported_feature(factory.offset, &format!("default_factory={name}"));
+            diagnostics.unsupported_feature(factory.offset, &format!("default_factory={name}"));
         }
     } else if record.is_frozen && !field.is_param && field.default.is_none() {
-        return unsupported_feature(offset, "field(init=False)");
+        diagnostics.unsupported_feature(offset, "field(init=False)");
     }
-    Ok(())
 }
 
 /// Refuses the methods that would replace only a part of what makes the class a record.
-fn check_methods(class: &ClassDef, record: &Record) -> CompileResult<()> {
+fn check_methods(class: &ClassDef, record: &Record, diagnostics: &mut Diagnostics) {
     for stmt in &class.body {
         let StmtKind::FunctionDef(def) = &stmt.kind else {
             continue;
@@ -263,10 +263,9 @@ fn check_methods(class: &ClassDef, record: &Record) -> CompileResult<()> {
             None => record.is_frozen && def.name == "__init__",
         };
         if conflicts {
-            return unsupported_feature(def.offset, &format!("{}.{}", class.name, def.name));
+            diagnostics.unsupported_feature(def.offset, &format!("{}.{}", class.name, def.name));
         }
     }
-    Ok(())
 }
 
 /// Builds the `__init__` that assigns the fields.
@@ -326,10 +325,17 @@ pub(super) fn defines_method(class: &ClassDef, name: &str) -> bool {
 }
 
 /// Returns the options in `function(option=…)`, or none if the function is not called.
-fn keyword_arguments<'a>(expr: &'a Expr, function: &str) -> CompileResult<&'a [(String, Expr)]> {
+fn keyword_arguments<'a>(
+    expr: &'a Expr,
+    function: &str,
+    diagnostics: &mut Diagnostics,
+) -> &'a [(String, Expr)] {
     match &expr.kind {
-        ExprKind::Call(call) if call.args.is_empty() => Ok(&call.keyword_args),
-        ExprKind::Call(_) => unsupported_feature(expr.offset, &format!("{function}(…)")),
-        _ => Ok(&[]),
+        ExprKind::Call(call) if call.args.is_empty() => &call.keyword_args,
+        ExprKind::Call(_) => {
+            diagnostics.unsupported_feature(expr.offset, &format!("{function}(…)"));
+            &[]
+        }
+        _ => &[],
     }
 }

@@ -8,7 +8,8 @@ mod quoted;
 
 use quorate_core::msg;
 
-use crate::ast::{CompileResult, SourceOffset, compile_error, unsupported_feature};
+use crate::ast::{CompileResult, SourceOffset, compile_error};
+use crate::diagnostics::Diagnostics;
 use crate::value::Val;
 pub(crate) use quoted::push_escaped;
 
@@ -48,9 +49,21 @@ const FOREIGN_OPERATORS: [(&str, &str); 5] = [
 const STRING_PREFIXES: [&str; 7] = ["b", "br", "fr", "r", "rb", "rf", "u"];
 
 /// Returns the tokens of `source` with their offsets. The last token is always [`Token::Eof`].
+/// The token of an unsupported literal has an arbitrary value.
 pub fn lex(source: &str) -> CompileResult<Vec<(Token, SourceOffset)>> {
+    lex_at(source, SourceOffset(0), &mut Diagnostics::default())
+}
+
+/// Like [`lex`], for the part of a program that begins at `start`. Reports the unsupported literals.
+pub(crate) fn lex_at(
+    source: &str,
+    start: SourceOffset,
+    diagnostics: &mut Diagnostics,
+) -> CompileResult<Vec<(Token, SourceOffset)>> {
     let mut lexer = Lexer {
         source,
+        start,
+        diagnostics,
         position: 0,
         tokens: Vec::new(),
         indents: vec![(0, 0)],
@@ -62,6 +75,9 @@ pub fn lex(source: &str) -> CompileResult<Vec<(Token, SourceOffset)>> {
 
 struct Lexer<'a> {
     source: &'a str,
+    /// The offset of `source` in the program.
+    start: SourceOffset,
+    diagnostics: &'a mut Diagnostics,
     position: usize,
     tokens: Vec<(Token, SourceOffset)>,
     /// The indentation of each enclosing block: its width, and its number of characters.
@@ -94,7 +110,7 @@ fn is_identifier_char(ch: char) -> bool {
 
 impl Lexer<'_> {
     fn current_offset(&self) -> SourceOffset {
-        SourceOffset(self.position as u32)
+        SourceOffset(self.start.0 + self.position as u32)
     }
 
     /// Returns the normalized character that is `lookahead` characters ahead.
@@ -220,13 +236,16 @@ impl Lexer<'_> {
             let raw = self.lex_string(false)?;
             // The quotes may be single or triple, and full-width ones take several bytes.
             let quote_len = (self.position - start - raw.len()) / 2;
-            Token::FString(raw, SourceOffset((start + quote_len) as u32))
+            Token::FString(raw, SourceOffset(self.start.0 + (start + quote_len) as u32))
         } else if is_identifier_char(ch) {
             let word = self.take_while(is_identifier_char);
             if is_quote(self.peek(0)) && STRING_PREFIXES.contains(&&*word.to_lowercase()) {
-                return unsupported_feature(offset, &format!("{word}\"…\""));
+                self.diagnostics
+                    .unsupported_feature(offset, &format!("{word}\"…\""));
+                Token::Str(self.lex_string(false)?)
+            } else {
+                Token::Identifier(word)
             }
-            Token::Identifier(word)
         } else {
             self.lex_punct(ch, offset)?
         };

@@ -2,9 +2,12 @@
 
 use quorate_core::msg;
 
-use super::{Lexer, Token};
-use crate::ast::{CompileResult, compile_error, unsupported_error, unsupported_feature};
+use super::{Lexer, Token, is_identifier_char};
+use crate::ast::{CompileResult, compile_error};
 use crate::value::{OrderedFloat, Val};
+
+/// The token of an unsupported number.
+const STAND_IN: Token = Token::Number(Val::Int(0));
 
 impl Lexer<'_> {
     pub(super) fn lex_number(&mut self) -> CompileResult<Token> {
@@ -12,7 +15,10 @@ impl Lexer<'_> {
         if let (Some('0'), Some(radix @ ('x' | 'o' | 'b' | 'X' | 'O' | 'B'))) =
             (self.peek(0), self.peek(1))
         {
-            return unsupported_feature(offset, &format!("0{radix}…"));
+            self.diagnostics
+                .unsupported_feature(offset, &format!("0{radix}…"));
+            self.take_while(is_identifier_char);
+            return Ok(STAND_IN);
         }
         let mut digits = self.take_digits();
         let mut is_integer = true;
@@ -33,7 +39,9 @@ impl Lexer<'_> {
             digits.push_str(&self.take_digits());
         }
         if matches!(self.peek(0), Some('j' | 'J')) {
-            return unsupported_feature(offset, "…j");
+            self.diagnostics.unsupported_feature(offset, "…j");
+            self.skip(1);
+            return Ok(STAND_IN);
         }
         if !is_well_formed(&digits, is_integer) {
             return compile_error(offset, msg!("python.number"));
@@ -50,7 +58,11 @@ impl Lexer<'_> {
         };
         match number {
             Some(number) => Ok(Token::Number(number)),
-            None if is_integer => unsupported_error(offset, msg!("python.overflow")),
+            None if is_integer => {
+                self.diagnostics
+                    .unsupported(offset, msg!("python.overflow"));
+                Ok(STAND_IN)
+            }
             None => compile_error(offset, msg!("python.number")),
         }
     }

@@ -3,7 +3,8 @@
 use quorate_core::msg;
 
 use super::{Lexer, normalize};
-use crate::ast::{CompileResult, SourceOffset, compile_error, unsupported_feature};
+use crate::ast::{CompileResult, SourceOffset, compile_error};
+use crate::diagnostics::Diagnostics;
 
 impl Lexer<'_> {
     /// Consumes a string literal and returns its contents. Escape sequences are decoded only if
@@ -31,7 +32,7 @@ impl Lexer<'_> {
                 '\\' => {
                     let next = self.next_raw_char(offset)?;
                     if unescape {
-                        push_escaped(&mut text, next, offset)?;
+                        push_escaped(&mut text, next, offset, self.diagnostics);
                     } else {
                         text.extend(['\\', next]);
                     }
@@ -53,16 +54,20 @@ impl Lexer<'_> {
 }
 
 /// Appends the meaning of a backslash followed by `ch`. As in Python, unknown escapes are kept verbatim.
-pub(crate) fn push_escaped(text: &mut String, ch: char, offset: SourceOffset) -> CompileResult<()> {
+pub(crate) fn push_escaped(
+    text: &mut String,
+    ch: char,
+    offset: SourceOffset,
+    diagnostics: &mut Diagnostics,
+) {
     match ch {
         'n' => text.push('\n'),
         't' => text.push('\t'),
         '\\' | '\'' | '"' => text.push(ch),
         '\n' => {}
         '0'..='7' | 'a' | 'b' | 'f' | 'r' | 'v' | 'x' | 'u' | 'U' | 'N' => {
-            return unsupported_feature(offset, &format!("\\{ch}"));
+            diagnostics.unsupported_feature(offset, &format!("\\{ch}"));
         }
         _ => text.extend(['\\', ch]),
     }
-    Ok(())
 }

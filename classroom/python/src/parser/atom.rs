@@ -6,13 +6,13 @@ use super::Parser;
 use super::format::literal_part;
 use crate::ast::{
     BinaryOp, CompileResult, Comprehension, ComprehensionKind, Expr, ExprKind, ForClause,
-    compile_error, unsupported_feature,
+    compile_error,
 };
 use crate::builtins::builtin_value;
 use crate::lexer::Token;
 use crate::value::{Val, str_value};
 
-impl Parser {
+impl Parser<'_> {
     pub(super) fn parse_atom(&mut self) -> CompileResult<Expr> {
         let offset = self.offset();
         let kind = match self.peek().clone() {
@@ -21,6 +21,9 @@ impl Parser {
                 ExprKind::Literal(number)
             }
             Token::Str(_) | Token::FString(..) => self.parse_strings()?,
+            Token::Identifier(word) if word == "await" || word == "yield" => {
+                self.parse_unsupported_operator(&word)?
+            }
             Token::Identifier(word) => self.parse_name_or_constant(&word)?,
             // It is valid in an annotation, and an unsupported built-in anywhere else.
             Token::Punct("...") => {
@@ -34,7 +37,7 @@ impl Parser {
                 self.advance();
                 ExprKind::Starred(Box::new(self.nested(|parser| parser.parse_binary(0))?))
             }
-            Token::Punct("~") => return unsupported_feature(offset, "~"),
+            Token::Punct("~") => self.parse_unsupported_operator("~")?,
             _ => {
                 return compile_error(
                     offset,
@@ -43,6 +46,16 @@ impl Parser {
             }
         };
         Ok(Expr { offset, kind })
+    }
+
+    /// Reports a prefix operator. A tuple with its operand, which `yield` may lack, stands in for it.
+    fn parse_unsupported_operator(&mut self, operator: &str) -> CompileResult<ExprKind> {
+        self.diagnostics
+            .unsupported_feature(self.offset(), operator);
+        self.advance();
+        self.eat_keyword("from");
+        let operand = (!self.at_tuple_end()).then(|| self.parse_expr());
+        Ok(ExprKind::Tuple(Vec::from_iter(operand.transpose()?)))
     }
 
     /// Parses and concatenates adjacent string literals and f-strings.

@@ -1,13 +1,11 @@
 //! Parses the statements that introduce names: `def`, `class`, `import`, `global` and `nonlocal`.
 
 use super::Parser;
-use crate::ast::{
-    ClassDef, CompileResult, Expr, FunctionDef, ImportedName, Param, StmtKind, unsupported_feature,
-};
+use crate::ast::{ClassDef, CompileResult, Expr, FunctionDef, ImportedName, Param, StmtKind};
 use crate::lexer::Token;
 use crate::value::Val;
 
-impl Parser {
+impl Parser<'_> {
     /// Parses a function or class definition and its decorators.
     pub(super) fn parse_definition(&mut self) -> CompileResult<StmtKind> {
         let mut decorators = Vec::new();
@@ -20,6 +18,7 @@ impl Parser {
         if self.eat_keyword("class") {
             return self.parse_class(decorators).map(StmtKind::Class);
         }
+        self.skip_async();
         self.expect_keyword("def")?;
         self.parse_function(decorators).map(StmtKind::FunctionDef)
     }
@@ -28,9 +27,29 @@ impl Parser {
     fn parse_defined_name(&mut self) -> CompileResult<String> {
         let name = self.parse_identifier()?;
         if self.at_punct("[") {
-            return unsupported_feature(self.offset(), &format!("{name}[T]"));
+            self.diagnostics
+                .unsupported_feature(self.offset(), &format!("{name}[T]"));
+            self.parse_type_params()?;
         }
         Ok(name)
+    }
+
+    /// Parses a list such as `[T: int, *Ts, **P]`, if there is one, and returns the names in it.
+    fn parse_type_params(&mut self) -> CompileResult<Vec<String>> {
+        let mut names = Vec::new();
+        if self.eat_punct("[") {
+            self.parse_list_until("]", |parser| {
+                if !parser.eat_punct("*") {
+                    parser.eat_punct("**");
+                }
+                names.push(parser.parse_identifier()?);
+                if parser.eat_punct(":") {
+                    parser.parse_expr()?;
+                }
+                parser.parse_default().map(drop)
+            })?;
+        }
+        Ok(names)
     }
 
     fn parse_class(&mut self, decorators: Vec<Expr>) -> CompileResult<ClassDef> {
@@ -39,7 +58,11 @@ impl Parser {
         if self.eat_punct("(") {
             self.parse_list_until(")", |parser| {
                 if parser.peek_second() == &Token::Punct("=") {
-                    return unsupported_feature(parser.offset(), "class …(metaclass=…)");
+                    parser
+                        .diagnostics
+                        .unsupported_feature(parser.offset(), "class …(metaclass=…)");
+                    parser.advance();
+                    return parser.parse_default().map(drop);
                 }
                 bases.push(parser.parse_expr()?);
                 Ok(())
@@ -73,7 +96,10 @@ impl Parser {
                 return Ok(());
             }
             let is_starred = star_position.is_none() && parser.eat_punct("*");
-            let name = parser.parse_parameter_name()?;
+            let takes_keywords = parser.at_punct("**");
+            let Some(name) = parser.parse_parameter_name()? else {
+                return Ok(());
+            };
             if parser.eat_punct(":") {
                 parser.parse_expr()?;
             }
@@ -86,9 +112,12 @@ impl Parser {
             let default = parser.parse_default()?;
             if star_position.is_some()
                 && default.is_none()
+                && !takes_keywords
                 && matches!(params.last(), Some((_, Some(_))))
             {
-                return unsupported_feature(offset, "def …(*, a=…, b)");
+                parser
+                    .diagnostics
+                    .unsupported_feature(offset, "def …(*, a=…, b)");
             }
             params.push((name, default));
             Ok(())
@@ -108,13 +137,18 @@ impl Parser {
         })
     }
 
-    pub(super) fn parse_parameter_name(&mut self) -> CompileResult<String> {
-        match self.peek() {
-            Token::Punct("*") => unsupported_feature(self.offset(), "lambda *args"),
-            Token::Punct("**") => unsupported_feature(self.offset(), "**kwargs"),
-            Token::Punct("/") => unsupported_feature(self.offset(), "def …(…, /)"),
-            _ => self.parse_identifier(),
-        }
+    /// Parses a parameter's name, and reports any symbol before it. Returns `None` for a symbol alone.
+    pub(super) fn parse_parameter_name(&mut self) -> CompileResult<Option<String>> {
+        let feature = match self.peek() {
+            Token::Punct("*") => "lambda *args",
+            Token::Punct("**") => "**kwargs",
+            Token::Punct("/") => "def …(…, /)",
+            _ => return self.parse_identifier().map(Some),
+        };
+        self.diagnostics.unsupported_feature(self.offset(), feature);
+        self.advance();
+        let has_name = matches!(self.peek(), Token::Identifier(_));
+        has_name.then(|| self.parse_identifier()).transpose()
     }
 
     /// Parses the `= value` that may follow a parameter.

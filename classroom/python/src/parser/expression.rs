@@ -3,9 +3,7 @@
 use quorate_core::msg;
 
 use super::Parser;
-use crate::ast::{
-    BinaryOp, Call, CompareOp, CompileResult, Expr, ExprKind, compile_error, unsupported_feature,
-};
+use crate::ast::{BinaryOp, Call, CompareOp, CompileResult, Expr, ExprKind, compile_error};
 use crate::lexer::Token;
 use crate::value::Val;
 
@@ -24,7 +22,7 @@ const OPERATORS: [&[(&str, BinaryOp)]; 6] = [
     ],
 ];
 
-impl Parser {
+impl Parser<'_> {
     /// Parses an expression or an unparenthesized tuple.
     pub(super) fn parse_expr_list(&mut self) -> CompileResult<Expr> {
         let offset = self.offset();
@@ -41,7 +39,7 @@ impl Parser {
     }
 
     /// Returns whether the next token ends a tuple, which makes the preceding comma a trailing one.
-    fn at_tuple_end(&self) -> bool {
+    pub(super) fn at_tuple_end(&self) -> bool {
         matches!(
             self.peek(),
             Token::Newline | Token::Eof | Token::Punct("=" | ")" | ":" | "]" | ";")
@@ -75,7 +73,9 @@ impl Parser {
         self.advance();
         let mut params = Vec::new();
         self.parse_list_until(":", |parser| {
-            params.push((parser.parse_parameter_name()?, parser.parse_default()?));
+            if let Some(name) = parser.parse_parameter_name()? {
+                params.push((name, parser.parse_default()?));
+            }
             Ok(())
         })?;
         let kind = ExprKind::Lambda(params, Box::new(self.parse_expr()?));
@@ -113,7 +113,7 @@ impl Parser {
     fn parse_bool_chain(
         &mut self,
         keyword: &str,
-        parse_operand: fn(&mut Parser) -> CompileResult<Expr>,
+        parse_operand: fn(&mut Self) -> CompileResult<Expr>,
         build: fn(Vec<Expr>) -> ExprKind,
     ) -> CompileResult<Expr> {
         let first = parse_operand(self)?;
@@ -258,10 +258,11 @@ impl Parser {
         let mut keyword_args = Vec::new();
         self.parse_list_until(")", |parser| {
             let offset = parser.offset();
-            if parser.at_punct("**") {
-                return unsupported_feature(offset, "**kwargs");
-            }
-            if parser.eat_punct("*") {
+            if parser.eat_punct("**") {
+                parser.diagnostics.unsupported_feature(offset, "**kwargs");
+                let kind = ExprKind::Starred(Box::new(parser.parse_expr()?));
+                args.push(Expr { offset, kind });
+            } else if parser.eat_punct("*") {
                 let kind = ExprKind::Starred(Box::new(parser.parse_expr()?));
                 args.push(Expr { offset, kind });
             } else if parser.peek_second() == &Token::Punct("=") {

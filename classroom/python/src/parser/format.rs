@@ -3,11 +3,9 @@
 use quorate_core::msg;
 
 use super::Parser;
-use crate::ast::{
-    CompileError, CompileResult, Expr, ExprKind, SourceOffset, compile_error, unsupported_feature,
-};
+use crate::ast::{CompileResult, Expr, ExprKind, SourceOffset, compile_error};
 use crate::builtins::builtin_value;
-use crate::lexer::{Token, lex, push_escaped};
+use crate::lexer::{Token, lex_at, push_escaped};
 use crate::value::str_value;
 
 /// A replacement field, `{expression:spec}`.
@@ -18,7 +16,7 @@ struct ReplacementField<'a> {
     length: usize,
 }
 
-impl Parser {
+impl Parser<'_> {
     /// Parses the raw contents of an f-string, which start at source offset `start`. Returns each part with its format specifier.
     pub(super) fn parse_f_string(
         &mut self,
@@ -38,7 +36,7 @@ impl Parser {
                     position += 1;
                 }
                 ('\\', Some(next)) => {
-                    push_escaped(&mut literal, next, offset)?;
+                    push_escaped(&mut literal, next, offset, self.diagnostics);
                     position += next.len_utf8();
                 }
                 ('{', _) => {
@@ -66,7 +64,10 @@ impl Parser {
         let (mut value, mut conversion) = match field.expression.rsplit_once('!') {
             Some((value, "r")) => (value, Some("repr")),
             Some((value, "s")) => (value, Some("str")),
-            Some((_, "a")) => return unsupported_feature(offset, "!a"),
+            Some((value, "a")) => {
+                self.diagnostics.unsupported_feature(offset, "!a");
+                (value, None)
+            }
             _ => (field.expression, None),
         };
         // `{x=}` also prints the expression's text. The `=` must not be part of a comparison
@@ -79,18 +80,8 @@ impl Parser {
             conversion = conversion.or(field.spec.is_empty().then_some("repr"));
         }
         let leading_space = value.len() - value.trim_start().len();
-        let start = offset.0 + 1 + leading_space as u32;
-        let to_source_offset = |offset: SourceOffset| SourceOffset(start + offset.0);
-        let mut tokens = lex(value.trim_start()).map_err(|error| CompileError {
-            offset: to_source_offset(error.offset),
-            ..error
-        })?;
-        for (token, offset) in &mut tokens {
-            *offset = to_source_offset(*offset);
-            if let Token::FString(_, contents) = token {
-                *contents = to_source_offset(*contents);
-            }
-        }
+        let start = SourceOffset(offset.0 + 1 + leading_space as u32);
+        let tokens = lex_at(value.trim_start(), start, self.diagnostics)?;
         let value = self.parse_embedded(tokens)?;
         let value = match conversion {
             Some(function) => Expr::literal(offset, builtin_value(function)).call(vec![value]),

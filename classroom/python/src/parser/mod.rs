@@ -10,10 +10,9 @@ mod statement;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 
-use crate::ast::{
-    CompileResult, SourceOffset, Stmt, compile_error, unsupported_error, unsupported_feature,
-};
-use crate::lexer::{Token, lex};
+use crate::ast::{CompileError, CompileResult, SourceOffset, Stmt, compile_error};
+use crate::diagnostics::Diagnostics;
+use crate::lexer::{Token, lex_at};
 
 /// The maximum nesting depth, which keeps recursion within the small WebAssembly stack.
 const MAX_DEPTH: u32 = 40;
@@ -29,10 +28,10 @@ const KEYWORDS: [&str; 35] = [
     "with", "yield",
 ];
 
-const UNSUPPORTED_KEYWORDS: [&str; 4] = ["async", "await", "with", "yield"];
-
-pub(crate) fn parse(source: &str) -> CompileResult<Vec<Stmt>> {
-    let mut parser = Parser::new(lex(source)?);
+/// Parses a program, and reports the unsupported syntax in it. Returns the error that has stopped it.
+pub(crate) fn parse(source: &str, diagnostics: &mut Diagnostics) -> CompileResult<Vec<Stmt>> {
+    let tokens = lex_at(source, SourceOffset(0), diagnostics)?;
+    let mut parser = Parser::new(tokens, diagnostics);
     let mut program = Vec::new();
     while parser.peek() != &Token::Eof {
         if parser.peek() == &Token::Indent {
@@ -43,7 +42,8 @@ pub(crate) fn parse(source: &str) -> CompileResult<Vec<Stmt>> {
     Ok(program)
 }
 
-struct Parser {
+struct Parser<'a> {
+    diagnostics: &'a mut Diagnostics,
     tokens: Vec<(Token, SourceOffset)>,
     next: usize,
     depth: u32,
@@ -54,9 +54,10 @@ struct Parser {
     private_names: Vec<(String, Option<String>)>,
 }
 
-impl Parser {
-    fn new(tokens: Vec<(Token, SourceOffset)>) -> Parser {
+impl<'a> Parser<'a> {
+    fn new(tokens: Vec<(Token, SourceOffset)>, diagnostics: &'a mut Diagnostics) -> Parser<'a> {
         Parser {
+            diagnostics,
             tokens,
             next: 0,
             depth: 0,
@@ -113,15 +114,23 @@ impl Parser {
         found
     }
 
+    /// Consumes and reports the `async` before a `def`, a `for` or a `with`, if there is one.
+    fn skip_async(&mut self) {
+        if self.at_keyword("async") && matches!(self.peek_second(), Token::Identifier(_)) {
+            self.diagnostics.unsupported_feature(self.offset(), "async");
+            self.advance();
+        }
+    }
+
     /// Runs `parse` one nesting level deeper, enforcing [`MAX_DEPTH`]. Every cycle of calls in the
     /// parser must pass through here.
-    fn nested<T>(
-        &mut self,
-        parse: impl FnOnce(&mut Parser) -> CompileResult<T>,
-    ) -> CompileResult<T> {
+    fn nested<T>(&mut self, parse: impl FnOnce(&mut Self) -> CompileResult<T>) -> CompileResult<T> {
         self.depth += 1;
         if self.depth > MAX_DEPTH {
-            return unsupported_error(self.offset(), msg!("python.nesting_too_deep"));
+            return Err(CompileError::unsupported(
+                self.offset(),
+                msg!("python.nesting_too_deep"),
+            ));
         }
         let result = parse(self)?;
         self.depth -= 1;
@@ -132,7 +141,10 @@ impl Parser {
     fn count_link(&mut self, offset: SourceOffset) -> CompileResult<()> {
         self.link_count += 1;
         if self.link_count > MAX_LINKS {
-            return unsupported_error(offset, msg!("python.nesting_too_deep"));
+            return Err(CompileError::unsupported(
+                offset,
+                msg!("python.nesting_too_deep"),
+            ));
         }
         Ok(())
     }
@@ -184,37 +196,33 @@ impl Parser {
                 msg!("python.missing.name", found = self.describe_next()),
             );
         };
-        if UNSUPPORTED_KEYWORDS.contains(&word.as_str()) {
-            return unsupported_feature(self.offset(), word);
-        }
         if KEYWORDS.contains(&word.as_str()) {
             return compile_error(self.offset(), msg!("python.keyword", word = word.as_str()));
         }
         let name = word.clone();
         if name.starts_with("__") && !name.ends_with("__") {
-            self.check_private_name(&name)?;
+            self.check_private_name(&name);
         }
         self.advance();
         Ok(name)
     }
 
     /// Refuses a private name that occurs in two classes, in each of which CPython would rename it.
-    fn check_private_name(&mut self, name: &str) -> CompileResult<()> {
+    fn check_private_name(&mut self, name: &str) {
         match self.private_names.iter().find(|(other, _)| other == name) {
             Some((_, class)) if *class == self.class_name => {}
-            Some(_) => return unsupported_feature(self.offset(), name),
+            Some(_) => self.diagnostics.unsupported_feature(self.offset(), name),
             None => self
                 .private_names
                 .push((name.to_owned(), self.class_name.clone())),
         }
-        Ok(())
     }
 
     /// Parses a comma-separated list up to and including `close`, calling `parse` for each element.
     fn parse_list_until(
         &mut self,
         close: &'static str,
-        mut parse: impl FnMut(&mut Parser) -> CompileResult<()>,
+        mut parse: impl FnMut(&mut Self) -> CompileResult<()>,
     ) -> CompileResult<()> {
         while !self.eat_punct(close) {
             parse(self)?;

@@ -4,7 +4,7 @@
 use quorate_core::msg;
 
 use super::Parser;
-use crate::ast::{CompareOp, CompileResult, Expr, ExprKind, Stmt, StmtKind, unsupported_error};
+use crate::ast::{CompareOp, CompileResult, Expr, ExprKind, Stmt, StmtKind};
 use crate::lexer::Token;
 use crate::value::Val;
 
@@ -12,7 +12,7 @@ use crate::value::Val;
 /// tried after a case has been entered.
 const SUBJECT: &str = "<subject>";
 
-impl Parser {
+impl Parser<'_> {
     pub(super) fn parse_match(&mut self, statements: &mut Vec<Stmt>) -> CompileResult<()> {
         let offset = self.offset();
         self.advance();
@@ -40,14 +40,18 @@ impl Parser {
     /// Parses `a | b if guard`.
     fn parse_case_condition(&mut self) -> CompileResult<Expr> {
         let offset = self.offset();
+        let start = self.next;
         let mut alternatives = vec![self.parse_pattern()?];
         while self.eat_punct("|") {
             alternatives.push(self.parse_pattern()?);
         }
-        if self.at_punct(",") || self.at_keyword("as") {
-            return unsupported_error(offset, msg!("python.pattern"));
+        let is_compound = self.at_punct(",") || self.at_keyword("as");
+        if is_compound || alternatives.iter().any(Option::is_none) {
+            self.diagnostics.unsupported(offset, msg!("python.pattern"));
+            self.next = start;
+            self.skip_pattern();
         }
-        let kind = ExprKind::Or(alternatives);
+        let kind = ExprKind::Or(alternatives.into_iter().flatten().collect());
         let mut conditions = vec![Expr { offset, kind }];
         if self.eat_keyword("if") {
             conditions.push(self.parse_expr()?);
@@ -56,30 +60,45 @@ impl Parser {
         Ok(Expr { offset, kind })
     }
 
-    /// Parses a literal, a dotted name or `_`, and returns the test for it.
-    fn parse_pattern(&mut self) -> CompileResult<Expr> {
+    /// Advances to the guard or the colon that ends a pattern.
+    fn skip_pattern(&mut self) {
+        let mut depth = 0;
+        loop {
+            match self.peek() {
+                Token::Punct("(" | "[" | "{") => depth += 1,
+                Token::Punct(")" | "]" | "}") => depth -= 1,
+                Token::Newline | Token::Eof => return,
+                _ if depth == 0 && (self.at_punct(":") || self.at_keyword("if")) => return,
+                _ => {}
+            }
+            self.advance();
+        }
+    }
+
+    /// Parses a literal, a dotted name or `_`, and returns the test for it. Returns `None` for any
+    /// other pattern, of which it may have consumed a part.
+    fn parse_pattern(&mut self) -> CompileResult<Option<Expr>> {
         let offset = self.offset();
-        let unsupported = || unsupported_error(offset, msg!("python.pattern"));
         let starts_compound = ["(", "[", "{", "*"]
             .iter()
             .any(|punct| self.at_punct(punct));
         if starts_compound || self.peek_second() == &Token::Punct("(") {
-            return unsupported();
+            return Ok(None);
         }
         // The lowest precedence is that of `|`.
         let pattern = self.parse_binary(1)?;
         let comparison = match &pattern.kind {
             ExprKind::Identifier(name) if name == "_" => {
-                return Ok(Expr::literal(offset, Val::Bool(true)));
+                return Ok(Some(Expr::literal(offset, Val::Bool(true))));
             }
             ExprKind::Literal(Val::None | Val::Bool(_)) => CompareOp::Is,
             ExprKind::Literal(_) | ExprKind::Negate(_) | ExprKind::Attribute(..) => {
                 CompareOp::Equal
             }
-            _ => return unsupported(),
+            _ => return Ok(None),
         };
         let subject = Box::new(Expr::identifier(offset, SUBJECT));
         let kind = ExprKind::Compare(subject, vec![(comparison, pattern)]);
-        Ok(Expr { offset, kind })
+        Ok(Some(Expr { offset, kind }))
     }
 }

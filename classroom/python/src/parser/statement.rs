@@ -5,8 +5,8 @@ use quorate_core::msg;
 
 use super::{KEYWORDS, Parser};
 use crate::ast::{
-    BinaryOp, CompileResult, ExceptClause, Expr, ExprKind, ForLoop, Stmt, StmtKind, Try,
-    compile_error, unsupported_feature,
+    BinaryOp, CompileError, CompileResult, ExceptClause, Expr, ExprKind, ForLoop, Stmt, StmtKind,
+    Try, compile_error,
 };
 use crate::compiler::suggest::with_suggestion;
 use crate::lexer::Token;
@@ -39,10 +39,11 @@ const AUG_ASSIGN_OPERATORS: [(&str, BinaryOp); 12] = [
     (">>=", BinaryOp::ShiftRight),
 ];
 
-impl Parser {
+impl Parser<'_> {
     /// Parses one compound statement, or one line of simple statements.
     pub(super) fn parse_stmt(&mut self, statements: &mut Vec<Stmt>) -> CompileResult<()> {
         self.link_count = 0;
+        self.skip_async();
         let offset = self.offset();
         if self.at_punct("@") || self.at_keyword("def") || self.at_keyword("class") {
             let kind = self.parse_definition()?;
@@ -62,8 +63,12 @@ impl Parser {
             "try" => self.parse_try()?,
             "elif" | "else" => return compile_error(offset, msg!("python.no_if", word = word)),
             "match" if self.is_block_header() => return self.parse_match(statements),
+            "with" => return self.parse_with(statements),
             "type" if matches!(self.peek_second(), Token::Identifier(_)) => {
-                return unsupported_feature(offset, "type … = …");
+                return Err(CompileError::unsupported(
+                    offset,
+                    msg!("python.unsupported", word = "type … = …"),
+                ));
             }
             _ => return self.parse_simple_line(statements),
         };
@@ -147,7 +152,9 @@ impl Parser {
         let mut handlers = Vec::new();
         while self.eat_keyword("except") {
             if self.at_punct("*") {
-                return unsupported_feature(self.offset(), "except*");
+                self.diagnostics
+                    .unsupported_feature(self.offset(), "except*");
+                self.advance();
             }
             let class = (!self.at_punct(":"))
                 .then(|| self.parse_expr())
@@ -179,6 +186,32 @@ impl Parser {
             else_block,
             finally_block,
         })))
+    }
+
+    /// Reports a `with` statement. An assignment for each item, followed by the body, stands in for it.
+    fn parse_with(&mut self, statements: &mut Vec<Stmt>) -> CompileResult<()> {
+        let offset = self.offset();
+        self.diagnostics.unsupported_feature(offset, "with");
+        self.advance();
+        let is_parenthesized = self.eat_punct("(");
+        while !self.at_punct(")") {
+            let manager = self.parse_expr()?;
+            let target = if self.eat_keyword("as") {
+                self.parse_postfix()?
+            } else {
+                Expr::identifier(offset, "_")
+            };
+            let kind = StmtKind::Assign(vec![target], manager);
+            statements.push(Stmt { offset, kind });
+            if !self.eat_punct(",") {
+                break;
+            }
+        }
+        if is_parenthesized {
+            self.expect_punct(")")?;
+        }
+        statements.extend(self.parse_block()?);
+        Ok(())
     }
 
     /// Parses a line of simple statements separated by semicolons.
@@ -225,7 +258,8 @@ impl Parser {
                         cause.kind,
                         ExprKind::Identifier(_) | ExprKind::Literal(Val::None)
                     ) {
-                        return unsupported_feature(cause.offset, "raise … from …(…)");
+                        self.diagnostics
+                            .unsupported_feature(cause.offset, "raise … from …(…)");
                     }
                 }
                 return Ok(StmtKind::Raise(exception));

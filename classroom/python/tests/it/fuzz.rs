@@ -6,7 +6,7 @@
 use std::fmt::Write as _;
 
 use quorate_core::key;
-use quorate_python::compiler::compile;
+use quorate_python::compiler::{compile, unsupported_features};
 use quorate_python::value::{Val, str_value};
 use quorate_test_support::tier;
 
@@ -37,7 +37,7 @@ const FRAGMENTS: &str = "self·.disk·[key]· = ·value·key·nodes·others·ask
     ·\n            ·for · in ·if ·else·while ·True·return ·not · and · or · + · * · - ·-· ** · // · % · == · < · is \
     ·lambda x: ·0·1·7.5·'text'·f'{x} {·\"·x·y·.append(·.get(·.store(·sleep(·max(·sorted(·range(·assert ·def f(self):\
     ·class Node:·break·print(·+=·|·&·len(·9223372036854775807·“·：·\\·#·é·多·\t·random(·within=·, ·decide(·lead(·str(\
-    ·[::-1]·*2·set(";
+    ·[::-1]·*2·set(·with · as ·yield ·await ·async ·~·**·@·match x:·case ·0x";
 
 fn run_with_small_stack(work: impl FnOnce() + Send + 'static) {
     let thread = std::thread::Builder::new()
@@ -51,7 +51,8 @@ fn run_with_small_stack(work: impl FnOnce() + Send + 'static) {
 
 /// Compiles a program and runs it if that succeeds. Returns whether it compiled.
 fn compile_and_run(program: &str) -> bool {
-    if compile(program).is_err() {
+    if let Err(error) = compile(program) {
+        assert!(!error.is_unsupported() || unsupported_features(program).contains(&error));
         return false;
     }
     let mut cluster = Cluster::start(program, 3);
@@ -161,6 +162,11 @@ fn deep_nesting_is_refused_before_the_stack_overflows() {
             let limit = (1..1_000).find(|depth| error(&nest(*depth)) == too_deep);
             assert!(limit.is_some(), "{open}x{close}");
             assert_eq!(error(&nest(1_000)), too_deep, "{open}x{close}");
+        }
+        for operator in ["~", "await ", "yield "] {
+            let program = format!("y = {}x", operator.repeat(1_000));
+            let features = unsupported_features(&program);
+            assert_eq!(features.last().map(|error| error.message.key), too_deep);
         }
         let links = ".x".repeat(300);
         let f_strings = format!("f\"{{f'{{x{links}}}'{links}}}\"{links}");

@@ -8,5 +8,6 @@ mod fuzz;
 mod introspect;
 mod language;
 mod limits;
+mod unsupported;
 
 use cluster::Cluster;

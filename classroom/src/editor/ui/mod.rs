@@ -167,17 +167,23 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
     let help = BUILTIN_HELP.iter().find(|(name, _)| *name == *word);
     let status = match (&props.error, help) {
         (Some((line, reason)), _) => {
-            let line = quorate_core::msg!(
-                "editor.runtime_error",
-                line = *line,
-                reason = reason.clone()
-            );
-            let failure = task::check_syntax(&props.text).err();
-            let class = match failure.map(|failure| failure.kind) {
-                Some(FailureKind::Unsupported) => "editor-status unsupported",
-                _ => "editor-status error",
+            // The failure also lists any further unsupported features.
+            let (class, message) = match task::check_syntax(&props.text) {
+                Err(failure) if failure.kind == FailureKind::Unsupported => {
+                    ("editor-status unsupported", failure.reason)
+                }
+                _ => (
+                    "editor-status error",
+                    quorate_core::msg!(
+                        "editor.runtime_error",
+                        line = *line,
+                        reason = reason.clone()
+                    ),
+                ),
             };
-            html! { <p {class} data-testid="program-status">{ inline_markup(&render(&line, lang)) }</p> }
+            html! {
+                <p {class} tabindex="0" data-testid="program-status">{ inline_markup(&render(&message, lang)) }</p>
+            }
         }
         (None, _) if props.verification_status.is_some() => html! {
             <p class="editor-status" data-testid="program-status">

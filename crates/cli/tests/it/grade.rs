@@ -223,6 +223,43 @@ fn names_lose_their_bidirectional_controls_in_every_format() {
 }
 
 #[test]
+fn unsupported_features_are_listed_together() {
+    let directory = directory_with(&[
+        (
+            "compiled.py",
+            &format!("a = hash(1)\nb = a is 'a'\nwith a: pass\n{}", solution()),
+        ),
+        (
+            "executed.py",
+            &format!("a = zip(strict=True)\nb = a is 'a'\n{}", solution()),
+        ),
+        (
+            "many.py",
+            &format!("{}{}", "~1\n".repeat(5_000), solution()),
+        ),
+    ]);
+    let reports = grade(&directory, &["durability", ".", "--json"]).json_lines();
+    for (report, count) in reports.iter().zip([3, 2, 100]) {
+        assert_eq!(
+            [&report["result"], &report["line"]],
+            [&json!("unsupported"), &json!(1)]
+        );
+        let mut lines = report["explanation"].as_str().unwrap().lines();
+        for number in 1..=count {
+            let line = lines.next().unwrap_or_default();
+            assert!(line.starts_with(&format!("Line {number}: ")), "{report}");
+        }
+        assert_eq!(
+            lines.next(),
+            (count == 100).then_some("4900 more are not listed.")
+        );
+    }
+    let table = grade(&directory, &["durability", "."]).text();
+    assert!(table.contains("\n  Line 3: `with` "), "{table}");
+    assert!(table.contains("\n    Line 2: `is` "), "{table}");
+}
+
+#[test]
 fn ambiguous_layout_is_noted_beside_its_rows() {
     let paths = ["ann.py", "late/bob.py", "late/carol.py"];
     let directory = directory_with(&paths.map(|path| (path, "def (")));

@@ -59,7 +59,10 @@ fn details(entry: Entry, format: &Format) -> Vec<String> {
         failure.replay.is_none() && checks.all(|(_, result)| result.failure() == Some(failure))
     });
     if never_ran {
-        return vec![render(explanation, lang)];
+        return render(explanation, lang)
+            .lines()
+            .map(str::to_owned)
+            .collect();
     }
     let mut lines = Vec::new();
     for (check, result) in entry.checks() {
@@ -68,14 +71,21 @@ fn details(entry: Entry, format: &Format) -> Vec<String> {
             lines.push(format!("passed: {name}"));
             continue;
         };
-        let label = match failure.kind {
-            FailureKind::Unsupported => "unsupported",
-            FailureKind::Wrong | FailureKind::DoesNotCompile => "FAILED",
-        };
-        lines.push(format!(
-            "{label}: {name}: {}",
-            render(&failure.reason, lang)
-        ));
+        let reason = render(&failure.reason, lang);
+        match failure.kind {
+            FailureKind::Unsupported => {
+                let mut features = reason.lines();
+                lines.extend(
+                    features
+                        .next()
+                        .map(|first| format!("unsupported: {name}: {first}")),
+                );
+                lines.extend(features.map(|feature| format!("  {feature}")));
+            }
+            FailureKind::Wrong | FailureKind::DoesNotCompile => {
+                lines.push(format!("FAILED: {name}: {reason}"));
+            }
+        }
         lines.extend(format.replay_link(failure).map(|link| format!("  {link}")));
     }
     lines
