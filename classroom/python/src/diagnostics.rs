@@ -32,9 +32,10 @@ impl Diagnostics {
         self.errors.push(CompileError::unsupported(offset, message));
     }
 
-    /// Reports a use of the named Python feature, which the interpreter lacks.
+    /// Reports a use of the named Python feature, which the interpreter lacks. A member of a module has
+    /// its qualified name.
     pub(crate) fn unsupported_feature(&mut self, offset: SourceOffset, feature: &str) {
-        self.unsupported(offset, msg!("python.unsupported", word = feature));
+        self.unsupported(offset, explain_feature(feature));
     }
 
     /// Notes code that the VM refuses to execute. The program may never reach it, so it still compiles.
@@ -60,5 +61,27 @@ impl Diagnostics {
         self.errors.retain(CompileError::is_unsupported);
         self.errors.append(&mut self.latent);
         self.errors
+    }
+}
+
+/// Returns the message for an unsupported feature. For one that students commonly use, it names a
+/// replacement, or says why none is needed.
+fn explain_feature(word: &str) -> LocalizedMsg {
+    if let Some(name) = word.strip_prefix('@') {
+        return msg!("python.decorator", name = name);
+    }
+    match word.split_once('.').unwrap_or(("", word)) {
+        ("", "**kwargs") => msg!("python.kwargs"),
+        ("", "async" | "await") => msg!("python.async", word = word),
+        ("", "with") => msg!("python.with"),
+        ("", "yield") => msg!("python.yield"),
+        ("asyncio" | "threading", _) => msg!("python.threading", word = word),
+        ("datetime" | "time", member) if member != "sleep" => msg!("python.clock", word = word),
+        ("itertools", "takewhile") => msg!("python.takewhile", word = word),
+        ("json", _) => msg!("python.json", word = word),
+        ("random", "choice" | "choices" | "sample" | "shuffle") => {
+            msg!("python.random_choice", word = word)
+        }
+        _ => msg!("python.unsupported", word = word),
     }
 }

@@ -67,18 +67,10 @@ impl Compiler {
     }
 
     pub(super) fn compile_library_name(&mut self, offset: SourceOffset, name: &str) {
-        let Some(value) = library::lookup(name) else {
-            return match name.split_once('.') {
-                Some(("json", _)) => self
-                    .diagnostics
-                    .unsupported(offset, msg!("python.json", word = name)),
-                Some(("random", "choice" | "choices" | "sample" | "shuffle")) => self
-                    .diagnostics
-                    .unsupported(offset, msg!("python.random_choice", word = name)),
-                _ => self.diagnostics.unsupported_feature(offset, name),
-            };
-        };
-        self.emit_constant(offset, &value);
+        match library::lookup(name) {
+            Some(value) => self.emit_constant(offset, &value),
+            None => self.diagnostics.unsupported_feature(offset, name),
+        }
     }
 
     /// Matches a name that is subscripted only to form a type, such as `Optional` or `dict`.
