@@ -143,6 +143,8 @@ pub enum Instruction {
     /// Leaves any other value unchanged.
     Await,
     Sleep,
+    /// Like `Sleep`, for a duration in seconds instead of milliseconds.
+    SleepSeconds,
     Return,
     /// Pops an exception, or an exception class, and raises it.
     Raise,

@@ -71,6 +71,8 @@ pub struct Class {
     /// Whether `total_ordering` derives the missing comparison methods.
     pub has_total_ordering: bool,
     pub is_hashable: bool,
+    /// Whether this derives from `StrEnum`.
+    pub is_str_enum: bool,
 }
 
 /// The fields and options of a dataclass or a named tuple.
@@ -79,10 +81,14 @@ pub struct Record {
     pub fields: Vec<Rc<str>>,
     /// The fields that equality and order depend on, in order of significance.
     pub compared_fields: Vec<Rc<str>>,
+    /// The fields that a dataclass passes to `__init__`, or `None` for any other class.
+    pub init_fields: Option<Vec<Rc<str>>>,
     pub has_equality: bool,
     pub has_order: bool,
     /// Whether only the generated `__init__` may assign attributes.
     pub is_frozen: bool,
+    /// Whether an instance can have no attributes other than the fields, unless it is of a subclass.
+    pub has_slots: bool,
     pub is_tuple: bool,
 }
 
@@ -151,6 +157,8 @@ pub struct EnumMember {
     pub class_name: Rc<str>,
     pub name: Rc<str>,
     pub value: Val,
+    /// Whether this is a member of a `StrEnum`, which can be used as its value.
+    pub is_str: bool,
 }
 
 impl Program {

@@ -6,7 +6,7 @@ use super::number::float_value;
 use super::sets::check_hashable;
 use crate::ast::CompareOp;
 use crate::error::{unsupported, vm_error};
-use crate::value::{Obj, Val, as_float, as_int, as_object, is_iterator, length};
+use crate::value::{Obj, Val, as_float, as_int, as_object, as_plain, is_iterator, length};
 use crate::vm::{RuntimeResult, Vm};
 
 /// The integers of which CPython has only one object each.
@@ -102,6 +102,7 @@ pub(crate) fn has_identity(val: &Val) -> bool {
         | Val::Str(_)
         | Val::Description(_)
         | Val::Tuple(_)
+        | Val::TypeUnion(_)
         | Val::Range(..)
         | Val::BoundMethod(_) => false,
         _ => true,
@@ -121,7 +122,7 @@ fn contains(vm: &mut Vm<'_>, val: &Val, container: &Val) -> RuntimeResult<bool> 
     if let Some(Obj::Dict(..) | Obj::Set(_)) = as_object(&vm.heap, container) {
         check_hashable(vm, val)?;
     }
-    match (val, container) {
+    match (as_plain(val), as_plain(container)) {
         (Val::Str(part), Val::Str(container)) => {
             vm.charge_scan(part.len() + container.len());
             Ok(container.contains(&**part))

@@ -6,7 +6,7 @@ use super::strings::expect_str;
 use super::{CallArgs, operators};
 use crate::ast::BinaryOp;
 use crate::error::{unsupported, vm_error};
-use crate::value::{ListKind, Obj, Val, as_object, is_truthy, length};
+use crate::value::{ListKind, Obj, Val, as_object, as_plain, is_truthy, length};
 use crate::vm::{RuntimeResult, Vm};
 
 pub(crate) fn print(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
@@ -50,7 +50,7 @@ pub(crate) fn range(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 
 pub(crate) fn sum(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let mut sum = args.positional.get(1).cloned().unwrap_or(Val::Int(0));
-    if let Val::Str(_) = sum {
+    if let Val::Str(_) = as_plain(&sum) {
         vm.expect_number(&sum)?;
     }
     for val in vm.take_items(args.first())? {

@@ -3,7 +3,7 @@
 use super::number::{overflow_error, reject_opaque};
 use super::sets::check_hashable;
 use crate::error::{unsupported, vm_error};
-use crate::value::{self, DictKind, Obj, Val, as_list, as_tuple, range_item, str_value};
+use crate::value::{self, DictKind, Obj, Val, as_list, as_plain, as_tuple, range_item, str_value};
 use crate::vm::{RuntimeResult, Vm};
 
 /// Converts a Python index, which counts from the end if negative, to a bounds-checked position.
@@ -56,7 +56,7 @@ pub(crate) fn key_error<T>(vm: &Vm<'_>, key: &Val) -> RuntimeResult<T> {
 
 pub(crate) fn get(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeResult<Val> {
     reject_opaque(container)?;
-    match container {
+    match as_plain(container) {
         Val::Tuple(items) => Ok(items[resolve_index(vm, subscript, items.len())?].clone()),
         Val::Str(items) => {
             vm.charge_scan(items.len());
@@ -175,6 +175,7 @@ pub(crate) fn delete(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> Runti
 /// Evaluates `container[start:stop:step]`. Each of the three `parts` may be `None`.
 pub(crate) fn slice(vm: &mut Vm<'_>, container: &Val, parts: &[Val]) -> RuntimeResult<Val> {
     reject_opaque(container)?;
+    let container = as_plain(container);
     let is_sliceable = matches!(container, Val::Str(_) | Val::Range(..))
         || as_tuple(&vm.heap, container).is_some()
         || as_list(&vm.heap, container).is_some_and(|(_, is_deque)| !is_deque);

@@ -16,15 +16,19 @@ const BUILTIN_TYPES: &str = "\
     dict float int list range set str tuple type types.NoneType";
 
 /// The library names other than functions that `from module import *` binds.
-const OTHER_NAMES: [&str; 20] = [
+const OTHER_NAMES: [&str; 24] = [
     "collections.namedtuple",
     "dataclasses.dataclass",
     "dataclasses.field",
     "enum.Enum",
+    "enum.StrEnum",
     "enum.auto",
     "math.e",
     "math.inf",
     "math.pi",
+    "operator.attrgetter",
+    "operator.itemgetter",
+    "time.sleep",
     "typing.Callable",
     "typing.ClassVar",
     "typing.Dict",
@@ -107,7 +111,7 @@ const WIDER_SIGNATURES: &str = "\
 
 /// The keyword arguments that some built-in has in CPython but not here.
 const UNSUPPORTED_KEYWORDS: &str = "\
-    _nil a b base count default encoding errors exp file flush iterable key last maxlen maxsplit \
+    _nil a b base count default dict_factory encoding errors exp file flush iterable key last maxlen maxsplit \
     memo mod n ndigits number object sep start step stop strict x";
 
 /// Returns the value of a built-in name, or of a qualified library name such as `math.inf`.

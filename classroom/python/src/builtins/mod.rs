@@ -4,6 +4,7 @@
 
 mod collections;
 pub(crate) mod comparisons;
+mod dataclasses;
 mod dicts;
 pub(crate) mod format;
 mod general;
@@ -28,7 +29,7 @@ use quorate_core::msg;
 use crate::ast::Symbol;
 use crate::class::ClassKind;
 use crate::error::{VmError, unsupported, vm_error};
-use crate::value::{DictKind, ListKind, Obj, Val, as_object};
+use crate::value::{DictKind, ListKind, Obj, Val, as_object, as_plain};
 use crate::vm::{RuntimeResult, Vm};
 
 /// The signature and implementation of a built-in function or method.
@@ -162,6 +163,14 @@ static FUNCTIONS: &[Builtin] = &[
     ),
     builtin("copy.copy", 1, 1, &[], reflection::copy),
     builtin("copy.deepcopy", 1, 1, &[], reflection::deepcopy),
+    builtin("dataclasses.asdict", 1, 1, &[], dataclasses::asdict),
+    builtin(
+        "dataclasses.replace",
+        1,
+        1,
+        ANY_KEYWORD,
+        dataclasses::replace,
+    ),
     builtin(
         "itertools.count",
         0,
@@ -219,7 +228,8 @@ impl BuiltinId {
     pub(crate) fn reads_its_arguments(self) -> bool {
         !matches!(
             self.name(),
-            "iter"
+            "dataclasses.replace"
+                | "iter"
                 | "itertools.islice"
                 | "isinstance"
                 | "logging.log"
@@ -315,7 +325,7 @@ pub(crate) fn has_method(vm: &Vm<'_>, receiver: &Val, name: &str) -> bool {
 }
 
 fn find_method(vm: &Vm<'_>, receiver: &Val, name: &str) -> Option<&'static Builtin> {
-    let tables: &[&[Builtin]] = match (receiver, as_object(&vm.heap, receiver)) {
+    let tables: &[&[Builtin]] = match (as_plain(receiver), as_object(&vm.heap, receiver)) {
         (Val::Str(_) | Val::Description(_), _) => &[strings::METHODS],
         (Val::Tuple(items), _) if items.iter().all(|item| matches!(item, Val::Node(_))) => {
             &[lists::SEQUENCE_METHODS, lists::LIST_LIKE_METHODS]

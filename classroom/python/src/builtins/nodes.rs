@@ -2,6 +2,9 @@
 //! `decide` and `lead` for reporting events that safety properties are checked against.
 
 use super::CallArgs;
+use super::number::float_value;
+use super::operators::binary_op;
+use crate::ast::BinaryOp;
 use crate::error::vm_error;
 use crate::value::{Obj, Val};
 use crate::vm::{RuntimeResult, Vm, VmOutput};
@@ -11,6 +14,7 @@ use crate::vm::{RuntimeResult, Vm, VmOutput};
 const MIN_DELAY_MS: i64 = 10;
 /// Longer delays are shortened to this, so that a backoff may grow without limit.
 const MAX_DELAY_MS: i64 = 3_600_000;
+const MILLIS_PER_SECOND: f64 = 1_000.0;
 
 /// Implements `ask(targets, within=timeout)`. It only selects the targets; calling a method on the
 /// result sends the RPC.
@@ -52,6 +56,31 @@ pub(crate) fn delay_range(vm: &Vm<'_>, delay: &Val) -> RuntimeResult<(i64, i64)>
     } else {
         Err(vm_error!(ValueError, "python.invalid_duration"))
     }
+}
+
+/// Converts the argument of `time.sleep` to that of `sleep`.
+pub(crate) fn seconds_to_millis(vm: &mut Vm<'_>, seconds: &Val) -> RuntimeResult<Val> {
+    let (min, max) = match seconds {
+        Val::RandomRange(min, max, _) => (min.get(), max.get()),
+        _ => (vm.expect_number(seconds)?, vm.expect_number(seconds)?),
+    };
+    if min < 0.0 {
+        return Err(vm_error!(
+            ValueError,
+            "python.math_domain",
+            name = "time.sleep"
+        ));
+    }
+    // Such a wait is no mistake in CPython.
+    if (max * MILLIS_PER_SECOND).round() < MIN_DELAY_MS as f64 {
+        return Err(vm_error!(Unsupported, "python.short_sleep"));
+    }
+    binary_op(
+        vm,
+        BinaryOp::Multiply,
+        seconds,
+        &float_value(MILLIS_PER_SECOND)?,
+    )
 }
 
 /// Implements `decide(subject, value)`, and `decide(value)` for programs with a single decision.

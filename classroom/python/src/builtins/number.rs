@@ -6,7 +6,7 @@ use super::strings::has_foreign_digit;
 use super::{CallArgs, operators, random};
 use crate::ast::BinaryOp;
 use crate::error::{VmError, unsupported, vm_error};
-use crate::value::{OrderedFloat, Val};
+use crate::value::{OrderedFloat, Val, as_plain};
 use crate::vm::{RuntimeResult, Vm};
 
 /// Rounding to more decimal places than this changes no float.
@@ -16,13 +16,14 @@ pub(crate) fn overflow_error() -> VmError {
     vm_error!(Unsupported, "python.overflow")
 }
 
-/// Returns an error for a value that a program cannot observe: a random or large number, or a
-/// description.
+/// Returns an error for a value that a program cannot observe: a random or large number, a
+/// description or a union of types.
 pub(crate) fn reject_opaque(val: &Val) -> RuntimeResult<()> {
     match val {
         Val::RandomRange(..) => Err(vm_error!(Unsupported, "python.use_random")),
         Val::LargeInt => Err(overflow_error()),
         Val::Description(_) => Err(vm_error!(Unsupported, "python.description")),
+        Val::TypeUnion(_) => Err(unsupported("… | …")),
         _ => Ok(()),
     }
 }
@@ -56,7 +57,7 @@ pub(crate) fn abs(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 
 /// Implements `int`. A node converts to its 1-based number, as shown in the UI.
 pub(crate) fn int(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    match args.positional.first() {
+    match args.positional.first().map(as_plain) {
         None => Ok(Val::Int(0)),
         Some(number @ (Val::Float(_) | Val::RandomRange(..))) => round_with(vm, number, f64::trunc),
         Some(Val::Node(node)) => Ok(Val::Int(i64::from(*node) + 1)),
@@ -88,7 +89,7 @@ fn only_cpython_parses(text: &str) -> bool {
 }
 
 pub(crate) fn float(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    match args.positional.first() {
+    match args.positional.first().map(as_plain) {
         None => float_value(0.0),
         Some(Val::Str(text)) => match parse(vm, text) {
             Ok(number) => float_value(number),

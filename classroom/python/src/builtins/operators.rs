@@ -2,11 +2,11 @@
 //! an error, unless its result is a [`Val::LargeInt`].
 
 use super::number::{float_power, float_value, overflow_error, reject_opaque};
-use super::{CallArgs, dicts, format, lists, random, sets};
+use super::{CallArgs, dicts, format, lists, random, reflection, sets};
 use crate::ast::BinaryOp;
 use crate::class::ClassKind;
 use crate::error::{VmError, unsupported, vm_error};
-use crate::value::{DictKind, ListKind, Obj, Val, as_float, as_int, as_list, as_object};
+use crate::value::{DictKind, ListKind, Obj, Val, as_float, as_int, as_list, as_object, as_plain};
 use crate::vm::{RuntimeResult, Vm};
 
 pub(crate) fn negate(vm: &Vm<'_>, operand: &Val) -> RuntimeResult<Val> {
@@ -53,10 +53,17 @@ pub(crate) fn binary_op(
             _ => float_op(operator, x, y),
         };
     }
+    if operator == BinaryOp::BitOr
+        && let Some(union) = reflection::union_of_types(a, b)
+    {
+        return vm.check_nested_size(union);
+    }
+    // `%r` formats a member of an enum differently from its string.
+    if let (Val::Str(template), BinaryOp::Remainder) = (as_plain(a), operator) {
+        return format::percent_format(vm, template, b);
+    }
+    let (a, b) = (as_plain(a), as_plain(b));
     match (a, operator, b) {
-        (Val::Str(template), BinaryOp::Remainder, _) => {
-            return format::percent_format(vm, template, b);
-        }
         (Val::Description(_), BinaryOp::Add, Val::Str(_) | Val::Description(_))
         | (Val::Str(_), BinaryOp::Add, Val::Description(_)) => {
             return vm.concatenate(&[a.clone(), b.clone()]);

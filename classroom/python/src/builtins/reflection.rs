@@ -1,10 +1,11 @@
 //! Built-ins that work on the type or the attributes of any value.
 
+use super::library::TYPE_ALIAS;
 use super::strings::expect_str;
 use super::{CallArgs, builtin_value, has_method};
 use crate::error::{unsupported, vm_error};
 use crate::value::{
-    DictKind, ListKind, MAX_COLLECTION_LEN, Obj, Val, as_object, as_tuple, nested_size,
+    DictKind, ListKind, MAX_COLLECTION_LEN, Obj, Val, as_object, as_plain, as_tuple, nested_size,
 };
 use crate::vm::{RuntimeResult, Vm};
 
@@ -45,6 +46,24 @@ pub(crate) fn type_of(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
         .ok_or_else(|| unsupported("type(…)"))
 }
 
+/// Evaluates `a | b` if both are types. One of them may be `None`.
+pub(super) fn union_of_types(a: &Val, b: &Val) -> Option<Val> {
+    let alternatives = |val: &Val| match val {
+        Val::TypeUnion(types) => Some(types.to_vec()),
+        Val::None => Some(vec![builtin_value("types.NoneType")]),
+        Val::Builtin(function) if !function.is_type() && function.name() != TYPE_ALIAS => None,
+        // The name of the node class evaluates to a node.
+        Val::Builtin(_) | Val::Class(_) | Val::Node(_) => Some(vec![val.clone()]),
+        _ => None,
+    };
+    match (a, b) {
+        (Val::None, Val::None) | (Val::Node(_), Val::Node(_)) => None,
+        _ => Some(Val::TypeUnion(
+            [alternatives(a)?, alternatives(b)?].concat().into(),
+        )),
+    }
+}
+
 pub(crate) fn isinstance(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     vm.charge_loop(nested_size(args.second(), MAX_COLLECTION_LEN) * TYPE_TEST_COST);
     is_instance(vm, args.first(), args.second()).map(Val::Bool)
@@ -52,7 +71,7 @@ pub(crate) fn isinstance(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val>
 
 fn is_instance(vm: &Vm<'_>, val: &Val, class: &Val) -> RuntimeResult<bool> {
     Ok(match class {
-        Val::Tuple(classes) => {
+        Val::Tuple(classes) | Val::TypeUnion(classes) => {
             for class in &**classes {
                 if is_instance(vm, val, class)? {
                     return Ok(true);
@@ -69,7 +88,7 @@ fn is_instance(vm: &Vm<'_>, val: &Val, class: &Val) -> RuntimeResult<bool> {
         Val::Builtin(function) if !function.is_type() => {
             return Err(unsupported(&format!("isinstance(…, {})", function.name())));
         }
-        Val::Builtin(function) => match (function.name(), builtin_type_name(vm, val)) {
+        Val::Builtin(function) => match (function.name(), builtin_type_name(vm, as_plain(val))) {
             ("int", Some("bool"))
             | (
                 "dict",

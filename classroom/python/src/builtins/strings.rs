@@ -4,7 +4,7 @@ use super::format::format_method;
 use super::number::reject_opaque;
 use super::{Builtin, CallArgs, UNLIMITED, builtin};
 use crate::error::{unsupported, vm_error};
-use crate::value::{Val, str_value};
+use crate::value::{Val, as_plain, str_value};
 use crate::vm::{RuntimeResult, Vm};
 
 /// Work units per occurrence of a substring.
@@ -29,7 +29,7 @@ pub(crate) const METHODS: &[Builtin] = &[
 /// Returns the contents of a string argument, or a type error.
 pub(crate) fn expect_str<'a>(vm: &Vm<'_>, val: &'a Val) -> RuntimeResult<&'a str> {
     reject_opaque(val)?;
-    match val {
+    match as_plain(val) {
         Val::Str(text) => Ok(text),
         _ => Err(vm_error!(
             TypeError,

@@ -8,15 +8,15 @@ use super::suggest::with_suggestion;
 use crate::ast::{Call, Expr, ExprKind, SourceOffset, Symbol};
 use crate::builtins::{BuiltinId, library};
 use crate::bytecode::{Instruction, SPREAD_KEYWORD};
-use crate::value::{Val, str_value};
+use crate::value::str_value;
 
 impl Compiler {
     pub(super) fn compile_call(&mut self, offset: SourceOffset, call: &Call) {
         if let Some(direct_call) = self.resolve_class_call(call) {
             return self.compile_call(offset, &direct_call);
         }
-        if let Some(getter) = self.attribute_getter(call) {
-            return self.compile_lambda(offset, &[(String::new(), None)], &getter);
+        if self.compile_library_call(offset, call) {
+            return;
         }
         match &call.function.kind {
             ExprKind::Identifier(name) if !self.is_user_defined(name) && !has_star(&call.args) => {
@@ -97,29 +97,6 @@ impl Compiler {
         for error in errors {
             self.diagnostics.latent(call.function.offset, error.message);
         }
-    }
-
-    /// Returns the body of the lambda that `attrgetter("a", …)` stands for. Its parameter's name is
-    /// empty, so that it cannot collide with a user's.
-    fn attribute_getter(&self, call: &Call) -> Option<Expr> {
-        if self.qualified_name(&call.function)? != "operator.attrgetter"
-            || !call.keyword_args.is_empty()
-        {
-            return None;
-        }
-        let offset = call.function.offset;
-        let attributes = call.args.iter().map(|arg| match &arg.kind {
-            ExprKind::Literal(Val::Str(name)) if !name.contains('.') => {
-                Some(Expr::identifier(offset, "").attribute(name))
-            }
-            _ => None,
-        });
-        let mut attributes: Vec<Expr> = attributes.collect::<Option<_>>()?;
-        if attributes.len() <= 1 {
-            return attributes.pop();
-        }
-        let kind = ExprKind::Tuple(attributes);
-        Some(Expr { offset, kind })
     }
 
     /// Compiles the arguments. Returns their count and the index of the call's keyword list.

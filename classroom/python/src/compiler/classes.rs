@@ -11,7 +11,7 @@ use super::{Compiler, Definition};
 use crate::ast::{ClassDef, Expr, ExprKind, FunctionDef, SourceOffset, Stmt, StmtKind, Symbol};
 use crate::builtins::library::is_special_name;
 use crate::bytecode::{ClassIndex, CodeObject, FunctionIndex, Instruction};
-use crate::class::{ClassId, ClassKind, MethodKind, comparison_of};
+use crate::class::{Class, ClassId, ClassKind, MethodKind, comparison_of};
 use crate::value::Val;
 
 /// The methods that clients and the simulator call, which identify the node class.
@@ -93,7 +93,7 @@ impl Compiler {
                 continue;
             };
             let error_count = self.diagnostics.error_count();
-            let code = self.declare_method(method, class.kind);
+            let code = self.declare_method(method, &class);
             let replaced = override_member(&mut class.methods, self.intern(&method.name), code);
             // A setter, which has just been reported, repeats the name of its property.
             if replaced.is_some_and(|replaced| replaced >= first_own_function)
@@ -122,8 +122,8 @@ impl Compiler {
     }
 
     /// Reserves the function index of a method.
-    fn declare_method(&mut self, def: &FunctionDef, class_kind: ClassKind) -> FunctionIndex {
-        let is_node_class = class_kind == ClassKind::Node;
+    fn declare_method(&mut self, def: &FunctionDef, class: &Class) -> FunctionIndex {
+        let is_node_class = class.kind == ClassKind::Node;
         let mut kind = MethodKind::Instance;
         for decorator in &def.decorators {
             kind = match (kind, decorator.as_identifier()) {
@@ -138,9 +138,9 @@ impl Compiler {
         }
         let name = def.name.as_str();
         // Nodes are compared by their numbers, and the members of an enum are constants.
-        let is_supported = match (class_kind, name) {
+        let is_supported = match (class.kind, name) {
             (ClassKind::Enum, "__init__") => false,
-            _ if comparison_of(name).is_some() => !is_node_class,
+            _ if comparison_of(name).is_some() => !is_node_class && !class.is_str_enum,
             _ => !is_special_name(name) || SPECIAL_METHODS.contains(&name),
         };
         if !is_supported {

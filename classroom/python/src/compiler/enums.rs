@@ -7,7 +7,7 @@ use super::functions::constant_value;
 use crate::ast::Expr;
 use crate::bytecode::ClassIndex;
 use crate::class::{ClassId, EnumMember};
-use crate::value::{Val, compare_numbers};
+use crate::value::{Val, compare_numbers, str_value};
 
 impl Compiler {
     /// Returns the literal for the member `target = value`, and adds it to the earlier `members`. A
@@ -25,8 +25,14 @@ impl Compiler {
                 .unsupported_feature(offset, "class …(Enum): _name = …");
             return Expr::literal(offset, Val::None);
         };
+        let is_str = self.program.classes[class.index()].is_str_enum;
         let (constant, feature) = match self.referenced_name(value).as_deref() {
+            Some("enum.auto") if is_str => (Some(str_value(&name.to_lowercase())), "auto()"),
             Some("enum.auto") => (next_auto_value(members), "auto()"),
+            _ if is_str => (
+                constant_value(value).filter(|constant| matches!(constant, Val::Str(_))),
+                "class …(StrEnum): NAME = expression",
+            ),
             _ => (constant_value(value), "class …(Enum): NAME = variable"),
         };
         let Some(constant) = constant else {
@@ -43,6 +49,7 @@ impl Compiler {
                 class_name: self.program.classes[class.index()].name.clone(),
                 name: name.into(),
                 value: constant,
+                is_str,
             })
         });
         members.push(member.clone());

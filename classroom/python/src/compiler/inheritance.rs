@@ -23,6 +23,7 @@ impl Compiler {
             methods: Vec::new(),
             attributes: Vec::new(),
             has_total_ordering: false,
+            is_str_enum: false,
             is_hashable: !record.has_equality || record.is_frozen,
             record,
         };
@@ -41,8 +42,9 @@ impl Compiler {
             } else if let Some(exception) = ExceptionType::from_name(&name) {
                 (class.base, class.kind) =
                     (Some(ClassId::Exception(exception)), ClassKind::Exception);
-            } else if name == "enum.Enum" {
+            } else if name == "enum.Enum" || name == "enum.StrEnum" {
                 class.kind = ClassKind::Enum;
+                class.is_str_enum = name == "enum.StrEnum";
             } else if class.record.is_tuple {
                 class.kind = ClassKind::NamedTuple;
             } else if name != "object" && name != "abc.ABC" {

@@ -11,6 +11,7 @@ mod expression;
 mod functions;
 mod imports;
 mod inheritance;
+mod library_calls;
 mod loops;
 pub(crate) mod names;
 mod records;

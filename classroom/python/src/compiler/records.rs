@@ -75,6 +75,9 @@ impl Compiler {
             record
                 .compared_fields
                 .extend(field.is_compared.then(|| name.clone()));
+            if let Some(init_fields) = &mut record.init_fields {
+                init_fields.extend(field.is_param.then(|| name.clone()));
+            }
             record.fields.push(name);
         }
         if !defines_method(class, "__init__") {
@@ -196,6 +199,7 @@ impl Compiler {
 
 fn dataclass_options(decorator: &Expr, diagnostics: &mut Diagnostics) -> Record {
     let mut record = Record {
+        init_fields: Some(Vec::new()),
         has_equality: true,
         ..Record::default()
     };
@@ -204,6 +208,7 @@ fn dataclass_options(decorator: &Expr, diagnostics: &mut Diagnostics) -> Record 
             ("eq", Some(Val::Bool(flag))) => record.has_equality = flag,
             ("order", Some(Val::Bool(flag))) => record.has_order = flag,
             ("frozen", Some(Val::Bool(flag))) => record.is_frozen = flag,
+            ("slots", Some(Val::Bool(flag))) => record.has_slots = flag,
             // Instances are always printed with their attributes.
             ("repr", Some(_)) => {}
             _ => diagnostics.unsupported_feature(value.offset, &format!("dataclass({option}=…)")),

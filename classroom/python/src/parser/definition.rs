@@ -1,7 +1,11 @@
-//! Parses the statements that introduce names: `def`, `class`, `import`, `global` and `nonlocal`.
+//! Parses the statements that introduce names: `def`, `class`, `type`, `import`, `global` and
+//! `nonlocal`.
 
 use super::Parser;
-use crate::ast::{ClassDef, CompileResult, Expr, FunctionDef, ImportedName, Param, StmtKind};
+use crate::ast::{
+    ClassDef, CompileResult, Expr, FunctionDef, ImportedName, Param, SourceOffset, Stmt, StmtKind,
+};
+use crate::builtins::{builtin_value, library};
 use crate::lexer::Token;
 use crate::value::Val;
 
@@ -23,15 +27,15 @@ impl Parser<'_> {
         self.parse_function(decorators).map(StmtKind::FunctionDef)
     }
 
-    /// Parses the name of a class or a function.
-    fn parse_defined_name(&mut self) -> CompileResult<String> {
+    /// Parses `type Name = …`. The type is never evaluated.
+    pub(super) fn parse_type_alias(&mut self) -> CompileResult<StmtKind> {
+        self.advance();
+        let offset = self.offset();
         let name = self.parse_identifier()?;
-        if self.at_punct("[") {
-            self.diagnostics
-                .unsupported_feature(self.offset(), &format!("{name}[T]"));
-            self.parse_type_params()?;
-        }
-        Ok(name)
+        self.parse_type_params()?;
+        self.expect_punct("=")?;
+        self.parse_expr()?;
+        Ok(bind_type(offset, &name))
     }
 
     /// Parses a list such as `[T: int, *Ts, **P]`, if there is one, and returns the names in it.
@@ -53,7 +57,12 @@ impl Parser<'_> {
     }
 
     fn parse_class(&mut self, decorators: Vec<Expr>) -> CompileResult<ClassDef> {
-        let name = self.parse_defined_name()?;
+        let name = self.parse_identifier()?;
+        if self.at_punct("[") {
+            self.diagnostics
+                .unsupported_feature(self.offset(), &format!("{name}[T]"));
+            self.parse_type_params()?;
+        }
         let mut bases = Vec::new();
         if self.eat_punct("(") {
             self.parse_list_until(")", |parser| {
@@ -82,7 +91,8 @@ impl Parser<'_> {
     /// Parses a function after its `def`. Type annotations are accepted and ignored.
     fn parse_function(&mut self, decorators: Vec<Expr>) -> CompileResult<FunctionDef> {
         let offset = self.offset();
-        let name = self.parse_defined_name()?;
+        let name = self.parse_identifier()?;
+        let mut type_params = self.parse_type_params()?;
         self.expect_punct("(")?;
         let mut params: Vec<Param> = Vec::new();
         let mut star_position = None;
@@ -125,7 +135,13 @@ impl Parser<'_> {
         if self.eat_punct("->") {
             self.parse_expr()?;
         }
-        let body = self.parse_block()?;
+        // The body may use a type parameter, unless an ordinary parameter hides it.
+        type_params.retain(|name| params.iter().all(|(param, _)| param != name));
+        let bindings = type_params.iter().map(|name| Stmt {
+            offset,
+            kind: bind_type(offset, name),
+        });
+        let body = bindings.chain(self.parse_block()?).collect();
         Ok(FunctionDef {
             name,
             offset,
@@ -208,4 +224,10 @@ impl Parser<'_> {
         }
         Ok(names)
     }
+}
+
+/// Returns an assignment that makes `name` stand for a type.
+fn bind_type(offset: SourceOffset, name: &str) -> StmtKind {
+    let alias = Expr::literal(offset, builtin_value(library::TYPE_ALIAS));
+    StmtKind::Assign(vec![Expr::identifier(offset, name)], alias)
 }

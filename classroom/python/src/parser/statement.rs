@@ -5,8 +5,8 @@ use quorate_core::msg;
 
 use super::{KEYWORDS, Parser};
 use crate::ast::{
-    BinaryOp, CompileError, CompileResult, ExceptClause, Expr, ExprKind, ForLoop, Stmt, StmtKind,
-    Try, compile_error,
+    BinaryOp, CompileResult, ExceptClause, Expr, ExprKind, ForLoop, Stmt, StmtKind, Try,
+    compile_error,
 };
 use crate::compiler::suggest::with_suggestion;
 use crate::lexer::Token;
@@ -64,12 +64,6 @@ impl Parser<'_> {
             "elif" | "else" => return compile_error(offset, msg!("python.no_if", word = word)),
             "match" if self.is_block_header() => return self.parse_match(statements),
             "with" => return self.parse_with(statements),
-            "type" if matches!(self.peek_second(), Token::Identifier(_)) => {
-                return Err(CompileError::unsupported(
-                    offset,
-                    msg!("python.unsupported", word = "type … = …"),
-                ));
-            }
             _ => return self.parse_simple_line(statements),
         };
         statements.push(Stmt { offset, kind });
@@ -265,6 +259,10 @@ impl Parser<'_> {
                 return Ok(StmtKind::Raise(exception));
             }
             "import" | "from" => return self.parse_import(),
+            "type" if matches!(self.peek_second(), Token::Identifier(name) if !KEYWORDS.contains(&name.as_str())) =>
+            {
+                return self.parse_type_alias();
+            }
             "global" => return self.parse_declared_names().map(StmtKind::Global),
             "nonlocal" => return self.parse_declared_names().map(StmtKind::Nonlocal),
             "assert" => {

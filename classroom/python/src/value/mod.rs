@@ -77,6 +77,8 @@ pub enum Val {
     /// The `busy` response, which tells the client to retry later.
     Busy,
     Class(ClassId),
+    /// The alternatives of a type such as `int | None`. Only `|` and `isinstance` can read them.
+    TypeUnion(Rc<[Val]>),
     EnumMember(Rc<EnumMember>),
     /// The result of a comparison method that leaves the decision to the other operand.
     NotImplemented,
@@ -253,6 +255,14 @@ pub fn str_value(string: &str) -> Val {
     Val::Str(string.into())
 }
 
+/// Returns the string of a member of a `StrEnum`, and any other value unchanged.
+pub(crate) fn as_plain(val: &Val) -> &Val {
+    match val {
+        Val::EnumMember(member) if member.is_str => &member.value,
+        _ => val,
+    }
+}
+
 /// Returns the value of an integer or a boolean.
 pub(crate) fn as_int(val: &Val) -> Option<i64> {
     match val {
@@ -350,7 +360,7 @@ pub fn is_truthy(heap: &[Obj], val: &Val) -> bool {
 
 /// Returns `len(val)`, or `None` if the value is not a collection or string.
 pub(crate) fn length(heap: &[Obj], val: &Val) -> Option<i64> {
-    let length = match val {
+    let length = match as_plain(val) {
         Val::Str(string) => string.chars().count(),
         Val::Tuple(parts) => parts.len(),
         Val::Range(start, stop, step) => return Some(range_len(*start, *stop, *step)),
@@ -391,7 +401,7 @@ pub(crate) fn type_name(heap: &[Obj], val: &Val) -> LocalizedMsg {
         Val::RpcTargets(..) => msg!("python.kind.ask"),
         Val::Busy => msg!("python.kind.busy"),
         Val::NotImplemented => msg!("python.kind.instance", class = "NotImplementedType"),
-        Val::Class(_) => msg!("python.kind.class"),
+        Val::Class(_) | Val::TypeUnion(_) => msg!("python.kind.class"),
         Val::EnumMember(member) => msg!("python.kind.instance", class = &*member.class_name),
         Val::Ref(address) => match &heap[*address as usize] {
             Obj::Instance(instance) => msg!("python.kind.instance", class = &*instance.class_name),
@@ -417,7 +427,7 @@ pub(crate) fn nested_size(val: &Val, limit: usize) -> usize {
                 *remaining = remaining.saturating_sub(string.len() / BYTES_PER_VALUE);
                 &[]
             }
-            Val::Tuple(parts) => &**parts,
+            Val::Tuple(parts) | Val::TypeUnion(parts) => &**parts,
             Val::Closure(function) => &function.1,
             Val::BoundMethod(method) => std::slice::from_ref(&method.0),
             _ => &[],

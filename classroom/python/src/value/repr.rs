@@ -3,7 +3,9 @@
 use std::cmp::Ordering;
 use std::fmt::Write as _;
 
-use super::{DictKind, ListKind, Obj, Val, as_instance, compare_numbers, is_incomplete_replies};
+use super::{
+    DictKind, ListKind, Obj, Val, as_instance, as_plain, compare_numbers, is_incomplete_replies,
+};
 use crate::bytecode::{FunctionIndex, Program};
 use crate::class::{ClassId, ClassKind, Instance};
 use crate::error::ExceptionType;
@@ -110,7 +112,7 @@ impl<'a> BoundedString<'a> {
         }
         self.scanned_len += VALUE_SCAN_LEN;
         self.depth += 1;
-        match val {
+        match if quoted { val } else { as_plain(val) } {
             Val::Str(text) if quoted => self.push_quoted(text),
             Val::Str(text) | Val::Description(text) => self.text.push_str(text),
             Val::Tuple(parts) => {
@@ -159,7 +161,7 @@ impl<'a> BoundedString<'a> {
             Val::RandomRange(min, max, _) => {
                 write!(self.text, "random({}, {})", min.get(), max.get())
             }
-            Val::Class(_) => self.text.write_str("class"),
+            Val::Class(_) | Val::TypeUnion(_) => self.text.write_str("class"),
             Val::EnumMember(member) => write!(self.text, "{}.{}", member.class_name, member.name),
             Val::NotImplemented => self.text.write_str("NotImplemented"),
             Val::Builtin(class) if class.is_type() => {

@@ -14,7 +14,7 @@ use crate::error::{VmError, unsupported, vm_error};
 use crate::value::{Obj, Val, as_instance};
 
 impl Vm<'_> {
-    pub(super) fn get_attribute(&mut self, object: &Val, name: Symbol) -> RuntimeResult<Val> {
+    pub(crate) fn get_attribute(&mut self, object: &Val, name: Symbol) -> RuntimeResult<Val> {
         let attribute = self.find_attribute(object, name)?;
         attribute.ok_or_else(|| self.missing_attribute(object, self.program.resolve(name)))
     }
@@ -125,6 +125,11 @@ impl Vm<'_> {
         let type_name = match (object, kind) {
             (Val::Builtin(_), _) => return true,
             (Val::Node(_), _) if self.program.method_named(name).is_some() => return true,
+            (Val::EnumMember(member), _)
+                if member.is_str && is_unsupported_attribute(Some("str"), name) =>
+            {
+                return true;
+            }
             (Val::EnumMember(_), _) => "Enum",
             (_, Some(ClassKind::Exception)) => "Exception",
             (_, Some(ClassKind::NamedTuple)) => "namedtuple",
@@ -198,7 +203,8 @@ impl Vm<'_> {
         Ok(())
     }
 
-    /// Rejects an assignment to a property, or to a frozen record once `__init__` has set the field.
+    /// Rejects an assignment to a property, to a frozen record once `__init__` has set the field, or
+    /// to an attribute that has no slot.
     fn check_writable(&self, object: &Val, name: Symbol) -> RuntimeResult<()> {
         let name_str = self.program.resolve(name);
         let mut is_read_only = self.method_kind(object, name) == Some(MethodKind::Property);
@@ -214,6 +220,19 @@ impl Vm<'_> {
                 )));
             }
             is_read_only |= instance.get(name_str).is_some();
+        }
+        if let Some(instance) = as_instance(&self.heap, object)
+            && let Some(class) = self.program.class(instance.class)
+            && class.record.has_slots
+            && class.base.is_none()
+            && !class.record.has_field(name_str)
+        {
+            return Err(vm_error!(
+                AttributeError,
+                "python.no_attribute",
+                type_name = self.type_name(object),
+                name = name_str
+            ));
         }
         if is_read_only {
             return Err(vm_error!(

@@ -12,7 +12,8 @@ use crate::builtins::number::reject_opaque;
 use crate::class::Instance;
 use crate::error::{unsupported, vm_error};
 use crate::value::{
-    DictKind, Obj, Val, as_instance, as_list, as_object, as_tuple, compare_numbers, length,
+    DictKind, Obj, Val, as_instance, as_list, as_object, as_plain, as_tuple, compare_numbers,
+    length,
 };
 
 const MAX_DEPTH: u8 = 60;
@@ -38,6 +39,7 @@ impl Vm<'_> {
         if let Some(order) = compare_numbers(a, b) {
             return order.is_eq();
         }
+        let (a, b) = (as_plain(a), as_plain(b));
         let equal = |a: &Val, b: &Val| self.equal_to_depth(a, b, depth - 1);
         match (a, b) {
             (Val::Ref(a), Val::Ref(b)) if a == b => return true,
@@ -74,7 +76,7 @@ impl Vm<'_> {
     /// Charges for comparing the contents of two immutable values. Strings differ by the end of the
     /// shorter one.
     pub(crate) fn charge_comparing(&self, a: &Val, b: &Val) {
-        match (a, b) {
+        match (as_plain(a), as_plain(b)) {
             (Val::Str(a), Val::Str(b)) => self.charge_scan(a.len().min(b.len())),
             _ if discriminant(a) == discriminant(b) => self.charge_contents(a),
             _ => {}
@@ -145,7 +147,7 @@ impl Vm<'_> {
             return Ok(order);
         }
         self.charge_comparing(&a, &b);
-        match (&a, &b, as_object(&self.heap, &a)) {
+        match (as_plain(&a), as_plain(&b), as_object(&self.heap, &a)) {
             (Val::Str(a), Val::Str(b), _) => return Ok(a.cmp(b)),
             (Val::Node(a), Val::Node(b), _) => return Ok(a.cmp(b)),
             (_, _, Some(Obj::Dict(_, DictKind::Counter))) => {

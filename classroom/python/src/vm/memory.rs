@@ -172,7 +172,7 @@ impl Vm<'_> {
             ));
         };
         self.charge_allocation(usize::try_from(length).unwrap_or(usize::MAX))?;
-        Ok(match iterable {
+        Ok(match value::as_plain(iterable) {
             Val::Str(items) => items
                 .chars()
                 .map(|ch| str_value(ch.encode_utf8(&mut [0; 4])))

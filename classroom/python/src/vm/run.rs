@@ -1,7 +1,7 @@
 //! The interpreter loop, and the rules for when a coroutine blocks on replies.
 
 use super::{CallFrame, RuntimeResult, Vm, WaitState};
-use crate::ast::{BinaryOp, CompareOp};
+use crate::ast::{BinaryOp, CompareOp, Symbol};
 use crate::builtins::method_reads_its_arguments;
 use crate::builtins::number::reject_opaque;
 use crate::bytecode::Instruction;
@@ -77,10 +77,20 @@ impl Vm<'_> {
     /// Calls a function on behalf of a built-in such as `max`. It is an error for the function to
     /// block.
     pub(crate) fn call_sync(&mut self, function: &Val, args: Vec<Val>) -> RuntimeResult<Val> {
+        self.call_sync_with_keywords(function, args, &[])
+    }
+
+    /// Like [`Self::call_sync`]. `keywords` names the trailing arguments.
+    pub(crate) fn call_sync_with_keywords(
+        &mut self,
+        function: &Val,
+        args: Vec<Val>,
+        keywords: &[Symbol],
+    ) -> RuntimeResult<Val> {
         let has_incomplete_replies = args
             .iter()
             .any(|arg| is_incomplete_replies(&self.heap, arg));
-        let frame = match self.call_value(function.clone(), args, &[])? {
+        let frame = match self.call_value(function.clone(), args, keywords)? {
             // The function is a built-in, which has not waited for them.
             Flow::Return(_) if has_incomplete_replies => return Err(nested_replies_error()),
             Flow::Return(val) => return Ok(val),

@@ -78,7 +78,11 @@ impl<'a> Vm<'a> {
                 None => frame.pc = end,
             },
             Instruction::Await => self.unwrap_single_reply(frame),
-            Instruction::Sleep => return self.sleep(frame),
+            Instruction::Sleep => return self.sleep(&frame.pop(), frame),
+            Instruction::SleepSeconds => {
+                let duration = nodes::seconds_to_millis(self, &frame.pop())?;
+                return self.sleep(&duration, frame);
+            }
             Instruction::Return => return Ok(Flow::Return(frame.pop())),
             Instruction::Raise => return Err(self.raise(frame.pop())?),
             Instruction::AssertFailed(has_message) => {
@@ -248,8 +252,8 @@ impl<'a> Vm<'a> {
         Ok(())
     }
 
-    fn sleep(&mut self, frame: &mut CallFrame) -> RuntimeResult<Flow> {
-        let (min_ms, max_ms) = nodes::delay_range(self, &frame.pop())?;
+    fn sleep(&mut self, duration: &Val, frame: &mut CallFrame) -> RuntimeResult<Flow> {
+        let (min_ms, max_ms) = nodes::delay_range(self, duration)?;
         let mut used_ids: Vec<u16> = self.sleep_ids().collect();
         used_ids.sort_unstable();
         let id = (0..u16::MAX)

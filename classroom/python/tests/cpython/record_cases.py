@@ -3,10 +3,14 @@
 
 Blank lines separate the cases. Each one runs after cases/prelude.py, and then its `Node` starts.
 
+The interpreter follows Python 3.11 where later versions differ, so run this with 3.11. The files with
+newer features need a second run, with 3.12 or later.
+
 Usage: python3 classroom/python/tests/cpython/record_cases.py
 """
 import contextlib
 import io
+import logging
 import pathlib
 import sys
 import traceback
@@ -15,6 +19,7 @@ import warnings
 
 FOLDER = pathlib.Path(__file__).with_name("cases")
 PRELUDE = FOLDER / "prelude.py"
+NEWER = {FOLDER / "library.py", FOLDER / "types.py"}
 
 
 def run(code):
@@ -22,7 +27,7 @@ def run(code):
     names = vars(sys.modules["node"])
     exec(PRELUDE.read_text(encoding="utf-8"), names)
     printed = io.StringIO()
-    with contextlib.redirect_stdout(printed):
+    with contextlib.redirect_stdout(printed), contextlib.redirect_stderr(printed):
         try:
             exec(compile(code, "case", "exec"), names)
             if "Node" in names:
@@ -41,6 +46,8 @@ def record(case):
 
 
 warnings.simplefilter("ignore")
-for path in sorted(set(FOLDER.glob("*.py")) - {PRELUDE}):
+# The interpreter discards these messages.
+logging.disable()
+for path in sorted(NEWER if sys.version_info >= (3, 12) else set(FOLDER.glob("*.py")) - NEWER - {PRELUDE}):
     cases = path.read_text(encoding="utf-8").split("\n\n")
     path.write_text("\n\n".join(map(record, cases)) + "\n", encoding="utf-8")

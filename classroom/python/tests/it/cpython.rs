@@ -79,7 +79,7 @@ fn run_case(case: &str) -> Vec<String> {
         program += "class Node:\n    def start(self): pass\n";
     }
     let mut output = match compile(&program) {
-        Ok(_) => Cluster::start(&program, 1).log,
+        Ok(_) => Cluster::start(&program, 1).run_until(1_000).log.clone(),
         Err(_) => Vec::new(),
     };
     output.extend(first_error(&program).map(|(line, _, category)| {

@@ -132,6 +132,11 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
     ("next(3)", 1, "not_an_iterator"),
     ("import math\nmath.sqrt(-1)", 2, "math_domain"),
     ("a = 1\ndef f(): nonlocal b", 2, "undefined_name"),
+    (
+        "import dataclasses\ndataclasses.asdict({})",
+        2,
+        "expected_dataclass",
+    ),
     ("a = range('3')", 1, "expected_int"),
     ("a = float([])", 1, "expected_number"),
     ("a = int('three')", 1, "invalid_number"),
@@ -243,8 +248,8 @@ const UNSUPPORTED_CASES: &[(&str, usize, &str)] = &[
     ("match nodes:\n    case [a, b]: pass", 2, "pattern"),
     ("def f(**kwargs): pass", 1, "kwargs"),
     ("a = 1\ndel a", 2, "unsupported"),
-    ("import time\ntime.sleep(1)", 2, "unsupported"),
-    ("from time import sleep\nsleep(100)", 2, "unsupported"),
+    ("import time\ntime.sleep(0.001)", 2, "short_sleep"),
+    ("import time\nwait = time.sleep", 2, "unsupported"),
     ("import random\nrandom.choice(nodes)", 2, "random_choice"),
     ("from json import dumps\ndumps(1)", 2, "json"),
     (

@@ -387,3 +387,21 @@ fn random_durations_can_be_scaled_shifted_rounded_and_capped() {
         assert!(outputs.contains(&expected), "{duration}: {outputs:?}");
     }
 }
+
+#[test]
+fn sleep_of_the_time_module_takes_seconds() {
+    for (import, call, millis) in [
+        ("import time", "time.sleep(0.25)", 250),
+        ("import time", "time.sleep(2)", 2_000),
+        ("import time", "time.sleep(random.uniform(0.1, 0.3))", 100),
+        ("from time import sleep", "sleep(20)", 20_000),
+        ("from time import *", "sleep(20)", 20_000),
+        ("import time", "sleep(20)", 20),
+    ] {
+        let program =
+            format!("{import}\nclass Node:\n def start(self):\n  {call}\n  print('awake')");
+        let mut cluster = Cluster::start(&program, 1);
+        assert!(cluster.run_until(millis - 1).log.is_empty(), "{call}");
+        assert_eq!(cluster.run_until(millis).log, ["awake"], "{call}");
+    }
+}

@@ -94,7 +94,7 @@ class State:
 class State:
     term: int
 
-@dataclass(slots=True)  # unsupported
+@dataclass(kw_only=True)  # unsupported
 class State:
     term: int
 
