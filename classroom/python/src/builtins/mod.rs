@@ -19,18 +19,18 @@ pub(crate) mod operators;
 pub(crate) mod random;
 pub(crate) mod reflection;
 pub(crate) mod sets;
+mod signature;
 mod sorting;
 pub(crate) mod strings;
 
 use std::rc::Rc;
 
-use quorate_core::msg;
-
 use crate::ast::Symbol;
 use crate::class::ClassKind;
-use crate::error::{VmError, unsupported, vm_error};
+use crate::error::{unsupported, vm_error};
 use crate::value::{DictKind, ListKind, Obj, Val, as_object, as_plain};
 use crate::vm::{RuntimeResult, Vm};
+use signature::run;
 
 /// The signature and implementation of a built-in function or method.
 pub(crate) struct Builtin {
@@ -41,25 +41,6 @@ pub(crate) struct Builtin {
     /// The accepted keyword arguments, or [`ANY_KEYWORD`].
     keywords: &'static [&'static str],
     run: BuiltinFn,
-}
-
-impl Builtin {
-    fn has_keyword(&self, keyword: &str) -> bool {
-        self.keywords.contains(&keyword) || self.keywords == ANY_KEYWORD
-    }
-
-    /// Returns the error for a keyword argument that only CPython may accept.
-    pub(crate) fn unsupported_keyword(&self, keyword: &str) -> Option<VmError> {
-        (!self.has_keyword(keyword) && library::is_unsupported_keyword(self.name, keyword))
-            .then(|| unsupported(&format!("{}({keyword}=…)", self.name)))
-    }
-
-    /// Returns the error for a number of positional arguments that only CPython may accept.
-    pub(crate) fn unsupported_count(&self, count: usize) -> Option<VmError> {
-        let is_unusual = count > self.max_args || (count == 0 && self.min_args > 0);
-        (is_unusual && library::has_wider_signature(self.name))
-            .then(|| unsupported(&format!("{}({})", self.name, vec!["…"; count].join(", "))))
-    }
 }
 
 type BuiltinFn = fn(&mut Vm<'_>, &CallArgs) -> RuntimeResult<Val>;
@@ -358,74 +339,4 @@ fn find_method(vm: &Vm<'_>, receiver: &Val, name: &str) -> Option<&'static Built
         .copied()
         .flatten()
         .find(|builtin| builtin.name == name)
-}
-
-/// Checks the arguments against the signature and runs the built-in. The first `implicit_args` arguments are
-/// implicit (the receiver) and are not counted.
-fn run(
-    vm: &mut Vm<'_>,
-    builtin: &Builtin,
-    mut positional: Vec<Val>,
-    names: &[Symbol],
-    implicit_args: usize,
-) -> RuntimeResult<Val> {
-    let keyword_values = positional.split_off(positional.len() - names.len());
-    let mut keyword_args = Vec::new();
-    for (name, val) in names.iter().zip(keyword_values) {
-        let name_str = vm.program.resolve(*name);
-        if !builtin.has_keyword(name_str) {
-            let mut error = vm_error!(
-                TypeError,
-                "python.no_such_argument",
-                name = builtin.name,
-                argument = name_str
-            );
-            if let [only] = builtin.keywords {
-                error.message = msg!(
-                    "python.did_you_mean",
-                    reason = error.message,
-                    suggestion = *only
-                );
-            }
-            return Err(builtin.unsupported_keyword(name_str).unwrap_or(error));
-        }
-        keyword_args.push((vm.program.shared_name(*name).clone(), val));
-    }
-    let arg_count = positional.len() - implicit_args;
-    if let Some(error) = builtin.unsupported_count(arg_count) {
-        return Err(error);
-    }
-    if arg_count < builtin.min_args {
-        let name = builtin.name;
-        let min_args = builtin.min_args as u32;
-        return Err(vm_error!(
-            TypeError,
-            "python.too_few",
-            name = name,
-            min = min_args,
-            found = arg_count as u32
-        ));
-    }
-    if arg_count > builtin.max_args {
-        let name = builtin.name;
-        let max_args = builtin.max_args as u32;
-        return Err(vm_error!(
-            TypeError,
-            "python.too_many",
-            name = name,
-            max = max_args,
-            found = arg_count as u32
-        ));
-    }
-    for arg in &positional {
-        vm.charge_contents(arg);
-    }
-    vm.check_budget()?;
-    (builtin.run)(
-        vm,
-        &CallArgs {
-            positional,
-            keyword: keyword_args,
-        },
-    )
 }
