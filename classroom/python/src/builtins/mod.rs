@@ -254,6 +254,15 @@ pub(crate) fn function_names<'a>() -> impl Iterator<Item = &'a str> {
 
 /// Returns the names of all built-in methods.
 pub(crate) fn method_names<'a>() -> impl Iterator<Item = &'a str> {
+    methods().map(|builtin| builtin.name)
+}
+
+/// Returns the built-in methods of any type that have this name.
+pub(crate) fn methods_named(name: &str) -> Vec<&'static Builtin> {
+    methods().filter(|builtin| builtin.name == name).collect()
+}
+
+fn methods() -> impl Iterator<Item = &'static Builtin> {
     let tables = [
         lists::MUTABLE_METHODS,
         lists::LIST_METHODS,
@@ -266,7 +275,7 @@ pub(crate) fn method_names<'a>() -> impl Iterator<Item = &'a str> {
         sets::METHODS,
         strings::METHODS,
     ];
-    tables.into_iter().flatten().map(|builtin| builtin.name)
+    tables.into_iter().flatten()
 }
 
 /// Calls a built-in function. `names` are the keywords of the trailing arguments.

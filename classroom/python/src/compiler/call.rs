@@ -6,8 +6,9 @@ use super::Compiler;
 use super::expression::has_star;
 use super::suggest::with_suggestion;
 use crate::ast::{Call, Expr, ExprKind, SourceOffset, Symbol};
-use crate::builtins::{BuiltinId, library};
+use crate::builtins::{Builtin, BuiltinId, library, methods_named};
 use crate::bytecode::{Instruction, SPREAD_KEYWORD};
+use crate::error::{VmError, unsupported};
 use crate::value::str_value;
 
 impl Compiler {
@@ -52,6 +53,9 @@ impl Compiler {
             ExprKind::Attribute(receiver, method)
                 if self.qualified_name(&call.function).is_none() =>
             {
+                if !self.is_defined_member(method) {
+                    self.check_arguments(call, &methods_named(method));
+                }
                 self.compile_expr(receiver);
                 let (args, keywords) = self.compile_arguments(call);
                 let name = self.resolve_method(call.function.offset, method);
@@ -66,36 +70,43 @@ impl Compiler {
             }
             _ => {}
         }
-        self.check_builtin_call(call);
+        self.check_callee(call);
         self.compile_expr(&call.function);
         let (args, keywords) = self.compile_arguments(call);
         self.builder.emit(offset, Instruction::Call(args, keywords));
     }
 
-    /// Notes the arguments that CPython accepts for a built-in function, but that the VM refuses.
-    fn check_builtin_call(&mut self, call: &Call) {
-        let identifier = call
-            .function
-            .as_identifier()
-            .filter(|name| !self.is_user_defined(name));
+    /// Notes what the VM refuses in a call of a built-in function or an enum.
+    fn check_callee(&mut self, call: &Call) {
+        let identifier = call.function.as_identifier();
+        if let Some(name) = identifier.filter(|name| self.is_enum(name)) {
+            let error = unsupported(&format!("{name}(…)"));
+            self.diagnostics.latent(call.function.offset, error.message);
+        }
+        let identifier = identifier.filter(|name| !self.is_user_defined(name));
         let name = self.qualified_name(&call.function);
-        let Some(function) = name
+        if let Some(function) = name
             .as_deref()
             .or(identifier)
             .and_then(BuiltinId::from_name)
-        else {
-            return;
-        };
-        let signature = function.signature();
-        let keywords = call.keyword_args.iter();
-        let mut errors: Vec<_> = keywords
-            .filter_map(|(name, _)| signature.unsupported_keyword(name))
-            .collect();
-        if !has_star(&call.args) {
-            errors.extend(signature.unsupported_count(call.args.len()));
+        {
+            self.check_arguments(call, &[function.signature()]);
         }
-        for error in errors {
-            self.diagnostics.latent(call.function.offset, error.message);
+    }
+
+    /// Notes the arguments that CPython accepts, but that all the built-ins in `callees` refuse.
+    fn check_arguments(&mut self, call: &Call, callees: &[&Builtin]) {
+        let mut check = |refusal: &dyn Fn(&Builtin) -> Option<VmError>| {
+            let errors: Option<Vec<_>> = callees.iter().map(|callee| refusal(callee)).collect();
+            if let Some(error) = errors.and_then(|mut errors| errors.pop()) {
+                self.diagnostics.latent(call.function.offset, error.message);
+            }
+        };
+        for (keyword, _) in &call.keyword_args {
+            check(&|callee| callee.unsupported_keyword(keyword));
+        }
+        if !has_star(&call.args) {
+            check(&|callee| callee.unsupported_count(call.args.len()));
         }
     }
 
@@ -124,14 +135,17 @@ impl Compiler {
         (count as u16, index as u16)
     }
 
+    /// Returns whether the program has a method or an attribute with this name, in any class.
+    fn is_defined_member(&self, name: &str) -> bool {
+        let mut methods = self.program.classes.iter().flat_map(|class| &class.methods);
+        methods.any(|(method, _)| self.program.resolve(*method) == name)
+            || self.attributes.iter().any(|attribute| attribute == name)
+    }
+
     /// Interns a method name, and reports an error if no such method exists.
     pub(super) fn resolve_method(&mut self, offset: SourceOffset, name: &str) -> Symbol {
         // An attribute may hold a function.
-        let attributes = self.attributes.iter().map(String::as_str);
-        let exists = self
-            .method_names()
-            .chain(attributes)
-            .any(|existing| existing == name);
+        let exists = self.is_defined_member(name) || !methods_named(name).is_empty();
         if !exists && library::is_unsupported_attribute(None, name) {
             self.diagnostics
                 .unsupported_feature(offset, &format!(".{name}()"));

@@ -6,10 +6,18 @@ use super::Compiler;
 use super::functions::constant_value;
 use crate::ast::Expr;
 use crate::bytecode::ClassIndex;
-use crate::class::{ClassId, EnumMember};
+use crate::class::{ClassId, ClassKind, EnumMember};
 use crate::value::{Val, compare_numbers, str_value};
 
 impl Compiler {
+    /// Returns whether `name` refers to an enumeration.
+    pub(super) fn is_enum(&self, name: &str) -> bool {
+        let class = self
+            .class_index(name)
+            .filter(|_| self.builder.find_local(name).is_none());
+        class.is_some_and(|class| self.program.classes[class.index()].kind == ClassKind::Enum)
+    }
+
     /// Returns the literal for the member `target = value`, and adds it to the earlier `members`. A
     /// value that one of those has makes `target` an alias of that member.
     pub(super) fn enum_member(

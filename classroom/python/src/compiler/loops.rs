@@ -6,6 +6,7 @@ use super::expression::has_star;
 use super::names::for_each_leaf;
 use crate::ast::{BinaryOp, Expr, ExprKind, ForLoop, SourceOffset, Stmt};
 use crate::bytecode::Instruction;
+use crate::error::unsupported;
 use crate::value::Val;
 
 impl Compiler {
@@ -48,6 +49,13 @@ impl Compiler {
             .map(|parts| self.init_counter(offset, parts));
         let iterable = enumerated.as_ref().map_or(iterable, |parts| parts.iterable);
         self.compile_expr(iterable);
+        if iterable
+            .as_identifier()
+            .is_some_and(|name| self.is_enum(name))
+        {
+            self.diagnostics
+                .latent(offset, unsupported("for … in Class").message);
+        }
         let consume = self.is_ask_call(iterable);
         self.builder
             .emit(offset, Instruction::StartLoop { consume });

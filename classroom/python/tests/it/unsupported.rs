@@ -36,7 +36,7 @@ fn nest(code: &str, body: &str) -> String {
 
 fn in_start(body: &str) -> String {
     nest(
-        "import json\nclass Node:\n    def start(self):\n        BODY",
+        "import enum, json\nclass Role(enum.Enum): A = 1\nclass Node:\n    def start(self):\n        BODY",
         body,
     )
 }
@@ -139,6 +139,10 @@ fn feature_that_the_vm_refuses_is_listed_alike_but_is_harmless_until_reached() {
         "a = f'{1:x}'",
         "zip([], strict=True)",
         "map(max, [], [])",
+        "'a b'.split(maxsplit=1)",
+        "'{a}'.format(a=1)",
+        "Role(1)",
+        "[role for role in Role]",
         "import collections; collections.deque([], maxlen=1)",
     ] {
         let program = in_start(statement);
@@ -149,6 +153,6 @@ fn feature_that_the_vm_refuses_is_listed_alike_but_is_harmless_until_reached() {
             None
         );
     }
-    let supported = "a = nodes is None or 1 is 1, f'{1:>3} {1:.1f}', sorted([], key=len)";
+    let supported = "a = nodes is None or 1 is 1, f'{1:>3} {1:.1f}', sorted([], key=len), [].sort(key=len), {}.update(a=1)";
     assert_eq!(unsupported_features(&in_start(supported)), []);
 }
