@@ -50,7 +50,15 @@ const vote = (plan, nodes = 5) => run("vote", { mode: "leaderless", nodes, give_
 const partitionedVote = vote([write(50, "A", 1, 1), ...splitAndWrite(600)]);
 const partitionedRaft = run("raft", { nodes: 5 }, [write(2000, "A", 1), ...splitAndWrite(2600)]);
 const pbft = run("pbft", {}, [write(50, "A", 1, 1)], 1);
+const raftAfter = (...faults) => run("raft", { nodes: 5 }, [write(2000, "A", 1), ...faults], 1);
+const cutAt = (at, from, to) => fault(at, { cut: { from: { node: from }, to: { node: to }, both: true } });
 const weighted = run("paxos", { mode: "single", nodes: 5, quorums: "weighted", weight: 3 }, [write(50, "A", 4, 1)], 1);
+
+const tenKills = Array.from({ length: 10 }, (_, index) => fault(600, { kill: 3 * index + 3 }));
+/** The node that wins the first election with the seed of these runs. */
+const RAFT_LEADER = 4;
+/** A moment of Figure 8's example that matches part (d) of the figure. */
+const FIGURE_8_D_MS = 1970;
 
 /** More steps than any of these runs takes, so that the time alone decides the position. */
 const LAST_STEP = 1_000_000;
@@ -112,6 +120,28 @@ const writeOnBothSides = [
   (page) => click(page, "tool-partition", "node-4", "node-5", "partition-confirm"),
   clickAndWait("write-A"),
   clickUntilBlocked("write-B"),
+];
+
+const kill = (...nodes) => clickAndSettle("tool-kill", ...nodes.map((node) => `node-${node}`), "tool-cancel");
+
+/** Cuts the links from one node to the `others`. */
+const cut = (node, ...others) =>
+  clickAndSettle("tool-cut", ...others.flatMap((other) => [`node-${node}`, `node-${other}`]), "tool-cancel");
+
+const writeUntilBlocked = [writeOnce, kill(5, 4, 3), clickUntilBlocked("write-A")];
+
+const useDarkTheme = (page) => page.emulateMedia({ colorScheme: "dark" });
+
+async function present(page) {
+  await click(page, "present");
+  await page.clock.runFor(2 * SETTLE_MS);
+}
+
+const writeWithMinorityOnLeft = [
+  writeOnce,
+  (page) => click(page, "tool-partition", "node-1", "node-2", "partition-confirm"),
+  clickAndWait("write-B"),
+  clickUntilBlocked("write-A"),
 ];
 
 const readTwoReplicas = [
@@ -179,10 +209,7 @@ const lastFrame = (lecture, slide) => async (page) => {
 export const STAGE_SCENES = {
   home: [sandbox(writeOnce), LAPTOP],
   nine: [sandbox(addFourNodes, writeOnce), LAPTOP],
-  blocked: [
-    sandbox(writeOnce, clickAndSettle("tool-kill", "node-5", "node-4", "node-3"), clickUntilBlocked("write-A")),
-    LAPTOP,
-  ],
+  blocked: [sandbox(...writeUntilBlocked), LAPTOP],
   partition: [sandbox(...writeOnBothSides), LAPTOP],
   healed: [sandbox(...writeOnBothSides, clickAndWait("hold-time-out"), clickAndSettle("heal")), LAPTOP],
   read: [sandbox(...readTwoReplicas), LAPTOP],
@@ -197,6 +224,25 @@ export const STAGE_SCENES = {
   "logs-partition": [runAt(partitionedRaft, "logs", 3300), LAPTOP],
   "weighted-votes": [runAt(weighted, "chart", 700), LAPTOP],
   comparison: [runAt(vote([write(50, "A", 1, 1)]), "chart", 550, vote([], 3)), LAPTOP],
+  "two-killed": [sandbox(writeOnce, kill(5, 4)), LAPTOP],
+  "two-killed-commit": [sandbox(writeOnce, kill(5, 4), clickAndWait("write-A")), LAPTOP],
+  "blocked-dark": [sandbox(useDarkTheme, ...writeUntilBlocked), LAPTOP],
+  "ring-two-killed": [sandbox(showRing, writeOnce, kill(5, 4), clickAndWait("write-A")), LAPTOP],
+  "logs-one-killed": [runAt(raftAfter(fault(2600, { kill: 5 }), write(2700, "A", 2)), "logs", 3300), LAPTOP],
+  "ten-of-31-killed": [runAt(vote([write(50, "A", 1, 1), ...tenKills], 31), "chart", 700), LAPTOP],
+  "two-cuts": [sandbox(writeOnce, cut(1, 4, 5)), LAPTOP],
+  "three-cuts": [sandbox(writeOnce, cut(1, 3, 4, 5)), LAPTOP],
+  "raft-cut": [runAt(raftAfter(cutAt(2600, RAFT_LEADER, 2)), "chart", 2620), LAPTOP],
+  "weighted-cut": [
+    runAt({ ...weighted, plan: [cutAt(50, 1, 3), cutAt(50, 1, 4), cutAt(50, 1, 5)] }, "chart", 100),
+    LAPTOP,
+  ],
+  "figure-8-d": [runAt(example("raft-figure-8"), "logs", FIGURE_8_D_MS), LAPTOP],
+  "present-commit": [sandbox(writeOnce, present), LAPTOP],
+  "present-blocked": [sandbox(...writeUntilBlocked, present), LAPTOP],
+  "present-partition": [sandbox(...writeWithMinorityOnLeft, present), LAPTOP],
+  "long-sentence": [sandbox(...writeWithMinorityOnLeft), LAPTOP],
+  "lesson-1.2q": [question("replication", 2), LAPTOP],
   "lesson-2.2a": [answer("majority", 2), LAPTOP],
   "lesson-3.1q": [question("partitions", 1), LAPTOP],
   "lesson-6.1q": [question("read-write-quorums", 1), LAPTOP],
@@ -208,5 +254,6 @@ export const STAGE_SCENES = {
   "lesson-18.1q": [question("joint-consensus", 1), LAPTOP],
   "slide-paxos-8": [lastFrame("paxos", 8), PROJECTOR],
   "phone-partition": [sandbox(...writeOnBothSides), SHORT_PHONE],
+  "phone-three-killed": [sandbox(writeOnce, kill(5, 4, 3)), SHORT_PHONE],
   "phone-paxos": [question("paxos", 2), SHORT_PHONE],
 };
