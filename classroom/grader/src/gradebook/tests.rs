@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::collections::{BTreeMap, BTreeSet};
 
 use quorate_core::i18n::render;
@@ -444,7 +445,7 @@ fn table_of_one_task_has_a_column_per_check() {
         ["bob", "bob.py", "leader-election", "wrong"].map(Cell::text)
     );
     assert_eq!(bob[4..8], [max - 1, max, 1, 0].map(Cell::Number));
-    assert!(matches!(bob.last(), Some(Cell::Link(url)) if url.starts_with(FORMAT.page_url)));
+    assert_matches!(bob.last(), Some(Cell::Link(url)) if url.starts_with(FORMAT.page_url));
     assert_eq!(skipped[..4], ["", "c.txt", "", "skipped"].map(Cell::text));
     assert_eq!(
         render(&gradebook.summary(), Lang::En),

@@ -86,7 +86,7 @@ impl StudentProgress {
             let max_mb = (MAX_FILE_BYTES >> 20) as u32;
             return Err(msg!("file.too_large", max = max_mb));
         }
-        let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
+        let bytes = bytes.trim_prefix("\u{feff}".as_bytes());
         let damaged =
             |error: serde_json::Error| msg!("progress_file.damaged", line = error.line() as u32);
         let Preamble { version } = serde_json::from_slice(bytes).map_err(damaged)?;

@@ -170,7 +170,7 @@ pub fn parse(file: &[u8]) -> Result<Task, LocalizedMsg> {
 /// Encodes a task file for a link to students, without the solution and the known incorrect
 /// programs.
 fn encode_without_answers(file: &[u8]) -> Option<String> {
-    let file = file.strip_prefix("\u{feff}".as_bytes()).unwrap_or(file);
+    let file = file.trim_prefix("\u{feff}".as_bytes());
     let mut json: serde_json::Value = serde_json::from_slice(file).ok()?;
     for key in ["solution", "wrong"] {
         json.as_object_mut()?.remove(key);

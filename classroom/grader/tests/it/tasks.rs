@@ -1,6 +1,8 @@
 //! Tests of the programming tasks: reference solutions pass, and incorrect programs get their documented
 //! verdicts.
 
+use std::assert_matches;
+
 use quorate_core::i18n::{Lang, TextKey, render};
 use quorate_core::key;
 use quorate_core::localized::{LocalizedMsg, MsgArg};
@@ -286,8 +288,7 @@ fn polling_program_passes_with_fewer_runs() {
     let task = load_task("replication");
     let start = "    def start(self):\n        while True:\n            sleep(10)\n";
     let result = task.run_check(1, &format!("{}{start}", task.solution), DEFAULT_SEED);
-    assert!(
-        matches!(result, CheckResult::Passed(bounds) if bounds.hit_work_limit),
+    assert_matches!(result, CheckResult::Passed(bounds) if bounds.hit_work_limit,
         "{result:?}"
     );
 }

@@ -136,7 +136,7 @@ fn parse_spec(val: &Val, spec: &str) -> Option<FormatSpec> {
         "d" if as_int(val).is_some() => None,
         "f" if is_number => Some(6),
         _ if is_number => Some(parse_digits(
-            kind.strip_prefix('.')?.strip_suffix('f')?,
+            kind.strip_circumfix('.', 'f')?,
             MAX_PRECISION,
         )?),
         _ => return None,

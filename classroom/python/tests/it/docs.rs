@@ -32,7 +32,7 @@ fn documented_error_messages_match() {
         .expect("the document has a table of error messages");
     let rows = table
         .lines()
-        .filter_map(|line| line.strip_prefix("| `")?.strip_suffix(" |"));
+        .filter_map(|line| line.strip_circumfix("| `", " |"));
     let mut count = 0;
     for (code, expected) in rows.filter_map(|row| row.split_once("` | ")) {
         let program = format!("class Node:\n    def start(self):\n        {code}\n");
