@@ -16,6 +16,8 @@ pub struct Candidacy {
     pub rivals: NodeSet,
     /// The previous leader, if it was running then, but its messages could not reach the candidate.
     pub unheard_leader: Option<NodeId>,
+    /// Whether that node still leads the candidate's side.
+    pub is_leader_in_office: bool,
 }
 
 impl Judge<'_> {
@@ -46,10 +48,14 @@ impl Judge<'_> {
                         .contains((*leader).into(), tally.collector.into())
             })
         };
-        let leader = last_election_before(run, start).map(|(node, _)| node);
+        let leader = last_election_before(run, start)
+            .map(|(node, _)| node)
+            .filter(is_unheard);
+        let side = network.component_of(tally.collector).intersection(others);
         Some(Candidacy {
             rivals: others.iter().filter(is_rival).collect(),
-            unheard_leader: leader.filter(is_unheard),
+            unheard_leader: leader,
+            is_leader_in_office: leader.is_some() && leader == run.newest_leader_among(side),
         })
     }
 

@@ -63,9 +63,11 @@ impl Assessor<'_> {
         let collectors: NodeSet = if self.info.has_leader {
             leader.into_iter().collect()
         } else {
-            let clients = self.run.cursor().world.clients.iter();
-            clients
-                .map(|it| next_contact(self.run, it.client.id, self.recipient))
+            let world = &self.run.cursor().world;
+            let clients = world.clients.iter().map(|it| it.client.id);
+            let connected = clients.filter(|id| !world.nodes_reachable_from(*id).is_empty());
+            connected
+                .map(|id| next_contact(self.run, id, self.recipient))
                 .collect()
         };
         Some(collectors.intersection(running))

@@ -57,7 +57,8 @@ impl LastFault {
             sets.reduce(NodeSet::union)
         };
         let kind = of_nodes(FaultEffect::crashed)
-            .map(FaultKind::Crashed)
+            // Without the earlier crashes, the number of nodes that are up would not add up.
+            .map(|_| FaultKind::Crashed(last.after.crashed))
             .or_else(|| of_nodes(paused).map(FaultKind::Paused))
             .or_else(|| of_nodes(FaultEffect::revived).map(FaultKind::Revived))
             .or_else(|| of_nodes(new_refusers).map(FaultKind::VotesNo))

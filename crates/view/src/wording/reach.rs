@@ -47,7 +47,17 @@ pub(super) fn explain_reach(reach: &Reach, condition: &Condition) -> LocalizedMs
     let unreached = condition
         .reached
         .map(|reached| condition.running.difference(reached));
+    let stopped = condition.voters - condition.running.len();
     let own = match (unreached.filter(|it| !it.is_empty()), reach.share) {
+        // Without the stopped nodes, the sentence would not add up to the count.
+        (Some(nodes), _) if short.len() == 1 && stopped > 0 && !condition.is_partitioned => {
+            Some(msg!(
+                "sentence.reach.misses.stopped",
+                collector = short,
+                nodes = nodes,
+                count = stopped
+            ))
+        }
         (Some(nodes), _) if short.len() == 1 => Some(msg!(
             "sentence.reach.misses",
             collector = short,

@@ -121,13 +121,29 @@ fn describe_campaign(election: &Attempt, vocabulary: &Vocabulary) -> Option<Loca
         .candidacy
         .filter(|_| tally.is_short() && election.can_succeed())?;
     let (count, total) = threshold(tally)?;
-    Some(msg!(
-        "sentence.campaigns",
-        nodes = candidacy.rivals.with(tally.collector),
-        count = count,
-        total = total,
-        role = vocabulary.leader
-    ))
+    let (nodes, role) = (candidacy.rivals.with(tally.collector), vocabulary.leader);
+    Some(
+        match candidacy
+            .unheard_leader
+            .filter(|_| candidacy.is_leader_in_office)
+        {
+            Some(leader) => msg!(
+                "sentence.challenges",
+                node = tally.collector,
+                leader = leader,
+                count = count,
+                total = total,
+                role = role
+            ),
+            None => msg!(
+                "sentence.campaigns",
+                nodes = nodes,
+                count = count,
+                total = total,
+                role = role
+            ),
+        },
+    )
 }
 
 /// Describes an attempt that no client asked for, such as an election. If a candidate cannot win, the text

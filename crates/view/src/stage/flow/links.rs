@@ -40,17 +40,20 @@ impl ClusterView {
     /// Returns the nodes that collect the votes for the clients' next requests, if there is no leader, and the user has
     /// chosen one or cut links make it matter which they are.
     pub(super) fn presumed_collectors(&self, side: usize) -> NodeSet {
-        let nodes: NodeSet = self.contacts(side).map(|(_, node)| node).collect();
-        let is_chosen = self
-            .spotlight
-            .choice
-            .recipient
-            .is_some_and(|it| nodes.contains(it));
-        if !self.has_leader && (is_chosen || self.cuts_within(side).next().is_some()) {
-            nodes
-        } else {
-            NodeSet::EMPTY
+        let can_send = |(client, node): &(ClientId, NodeId)| {
+            self.clients[client.index()].reachable.contains(*node)
+        };
+        let contacts = || self.contacts(side).filter(can_send);
+        let matters = |(client, node): (ClientId, NodeId)| {
+            self.spotlight.choice.recipient == Some(node)
+                || self.cuts_within(side).next().is_some()
+                // The client could also use another side.
+                || !self.sides[side].clients.contains(&client)
+        };
+        if self.has_leader || !contacts().any(matters) {
+            return NodeSet::EMPTY;
         }
+        contacts().map(|(_, node)| node).collect()
     }
 
     pub fn is_cut(&self, from: Endpoint, to: Endpoint) -> bool {
