@@ -270,10 +270,11 @@ pub(in crate::stage) fn seat_shapes(row: &SeatRowMark, places: SeatPlaces) -> Ve
         }
         signs.extend(seat.sign.into_iter().flat_map(|sign| sign.lines(place)));
         let is_covered = matches!(seat.sign, Some(SeatSign::Cut | SeatSign::Cross));
-        let name = (!seat.name.is_empty() && !is_covered).then(|| seat.name.clone());
-        let size = (1.2 * r).max(MIN_FONT_SIZE);
-        let name = first_fitting(name, size, 1.7 * r).filter(|_| !places.is_bar());
-        names.extend(name.map(|(name, size)| centered_text(center, &name, size, seat.fill.ink())));
+        if !seat.name.is_empty() && !is_covered && !places.is_bar() {
+            let name = first_fitting([seat.name.clone()], (1.2 * r).max(MIN_FONT_SIZE), 1.7 * r);
+            names
+                .push(name.map(|(name, size)| centered_text(center, &name, size, seat.fill.ink())));
+        }
     }
     let outlines = outlines.into_iter();
     let mut shapes: Vec<Shape> = outlines
@@ -283,7 +284,9 @@ pub(in crate::stage) fn seat_shapes(row: &SeatRowMark, places: SeatPlaces) -> Ve
         let paint = cross_paint(CROSS_ARM * places.seat(0).w);
         shapes.push(Shape::Path(Outline::Lines(signs), paint));
     }
-    shapes.extend(names);
+    // If only the short numbers were drawn, the other seats would seem to be empty.
+    let names: Option<Vec<Shape>> = names.into_iter().collect();
+    shapes.extend(names.unwrap_or_default());
     if let Some((votes, _)) = row.threshold {
         let (x, plate) = (places.gap_after(votes), places.plate());
         let tick = Outline::line(point(x, plate.y - 1.0), point(x, plate.bottom() + 1.0));
