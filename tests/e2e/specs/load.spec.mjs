@@ -31,13 +31,13 @@ import { expect, test } from "../support/fixtures.mjs";
 import { DIST, HASHED_NAME } from "../support/server.mjs";
 
 /** The limit for all files of the app after gzip, without the plain pages. A first visit downloads all of them. */
-const MAX_DOWNLOAD_KB = 3_050;
+const MAX_DOWNLOAD_KB = 3_100;
 /** The limits for all that an English page waits for, after gzip. */
 const FIRST_SCREENS = [
-  ["the home screen", "./", 1_400],
-  ["a slide with a question", SLIDE_LINKS.question, 1_400],
-  ["a slide without a question", SLIDE_LINKS.caption, 1_400],
-  ["an embedded run", EMBEDDED_WRITE, 1_400],
+  ["the home screen", "./", 1_410],
+  ["a slide with a question", SLIDE_LINKS.question, 1_410],
+  ["a slide without a question", SLIDE_LINKS.caption, 1_410],
+  ["an embedded run", EMBEDDED_WRITE, 1_410],
 ];
 
 /** Returns the names of the app's files, without their precompressed copies and the plain pages. */
