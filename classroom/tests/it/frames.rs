@@ -96,31 +96,39 @@ fn slide_text(user: &TestUser) -> String {
     }
 }
 
-fn record_lecture(BuiltInLecture { id, lecture }: &BuiltInLecture) -> String {
-    let mut transcript = String::new();
-    for (number, slide) in (1..).zip(&lecture.slides) {
-        transcript += &format!("# Slide {number}\n");
-        // Text has no run. Neither has the picture of the overlap, which has tests of its own.
-        if slide.content.step().is_none() || slide.shows_intersection {
-            continue;
+/// Calls `on_frame` at each frame of the slide with this number in a built-in lecture.
+pub fn visit_slide(built_in: &BuiltInLecture, number: usize, mut on_frame: impl FnMut(&TestUser)) {
+    let slide = &built_in.lecture.slides[number - 1];
+    // Text has no run. Neither has the picture of the overlap, which has tests of its own.
+    if slide.content.step().is_none() || slide.shows_intersection {
+        return;
+    }
+    let mut user = open_with_query(&[("lecture", built_in.id), ("step", &number.to_string())]);
+    loop {
+        user.wait_for("the stop", |session| !session.active_run().is_playing());
+        settle(&mut user);
+        on_frame(&user);
+        if !user.session.active_run().constraints().has_stop_ahead {
+            break;
         }
-        let mut user = open_with_query(&[("lecture", id), ("step", &number.to_string())]);
+        user.present(PresentIntent::Forward);
+    }
+}
+
+fn record_lecture(built_in: &BuiltInLecture) -> String {
+    let mut transcript = String::new();
+    for number in 1..=built_in.lecture.slides.len() {
+        transcript += &format!("# Slide {number}\n");
         let mut reader = ScreenReader::default();
-        loop {
-            user.wait_for("the stop", |session| !session.active_run().is_playing());
-            settle(&mut user);
+        visit_slide(built_in, number, |user| {
             // The reason appears beside the picture of the answer.
             if let Some(reason) = user.session.scene().shown_reason(Lang::En) {
                 transcript += &format!("Why: {reason}\n");
             } else {
-                transcript += &heading(&user.session, &slide_text(&user));
+                transcript += &heading(&user.session, &slide_text(user));
                 transcript += &reader.read_frame(&user.session);
             }
-            if !user.session.active_run().constraints().has_stop_ahead {
-                break;
-            }
-            user.present(PresentIntent::Forward);
-        }
+        });
     }
     transcript
 }

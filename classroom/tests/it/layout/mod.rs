@@ -2,6 +2,7 @@
 //! both languages.
 
 mod phone;
+mod resting;
 mod screens;
 
 use quorate_core::i18n::Lang;
