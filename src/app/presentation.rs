@@ -18,6 +18,7 @@ use super::{App, Msg, focus};
 use crate::context::Button;
 use crate::plugin::Outlet;
 use crate::shell::{Narration, SentenceView};
+use crate::widgets::inline_markup;
 
 /// Presentation state, reset whenever the view changes.
 pub(super) struct PresentationMode {
@@ -149,21 +150,25 @@ impl App {
         self.session.view() == View::Present && self.session.active_run().what_if().is_some()
     }
 
-    /// Renders the way back from a what-if run.
+    /// Renders the title of a what-if, the way back from it, and its ending.
     pub(super) fn what_if_card(&self) -> Option<Html> {
         let what_if = self.session.active_run().what_if()?;
         let context = self.context();
         Some(html! {
-            <p class="slide-card what-if" data-testid="what-if">
-                <span>{ render(&what_if.describe(), context.lang) }</span>
+            <div class="slide-card what-if" data-testid="what-if">
+                <span data-testid="what-if-title">{ render(&what_if.title, context.lang) }</span>
                 <Button id="what-if-back" class="primary" intent={Intent::Present(PresentIntent::DiscardChanges)}>
                     { context.t(key!("presentation.back")) }
                 </Button>
-                if let Some(warning) = what_if.warning() { <small>{ context.t(warning) }</small> }
-                if let Some(notice) = self.session.active_run().undecided_notice() {
-                    <small data-testid="what-if-undecided">{ render(&notice, context.lang) }</small>
-                }
-            </p>
+                if let Some(warning) = what_if.warning { <small>{ context.t(warning) }</small> }
+                <div class="what-if-ending" aria-live="polite">
+                    if let Some(lines) = self.session.active_run().what_if_report(context.lang) {
+                        <ul data-testid="what-if-ending">
+                            { for lines.iter().map(|line| html! { <li>{ inline_markup(line) }</li> }) }
+                        </ul>
+                    }
+                </div>
+            </div>
         })
     }
 }

@@ -41,6 +41,10 @@ impl Scene<'_> {
             scenario: self.scenario_kind(),
             acts_in_place: is_practice,
             question_end: staging.map(|staging| staging.step.question.until),
+            what_if_note: staging
+                .and(self.lecture_slide())
+                .filter(|slide| !slide.what_if_note.is_empty())
+                .map(|slide| slide.what_if_note.in_lang(player.lang()).to_owned()),
             is_borrowed: !self.is_users_own(),
             name: self.name(player.lang()),
             // In "Be a node", the card describes what happens.

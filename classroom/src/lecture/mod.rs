@@ -100,6 +100,9 @@ pub struct Slide {
     /// Overrides the explanation of the step, which is shown after the answer.
     #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
     pub reason: LocalizedString,
+    /// A sentence that is added to the ending of each what-if on this slide.
+    #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
+    pub what_if_note: LocalizedString,
     /// The length in minutes of the shortest abridged lecture that includes this slide. If `None`,
     /// only the full lecture does.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -130,6 +133,7 @@ impl Slide {
             shows_intersection: false,
             captions: Vec::new(),
             reason: LocalizedString::default(),
+            what_if_note: LocalizedString::default(),
             shortest_version: None,
             minutes: None,
             notes: None,

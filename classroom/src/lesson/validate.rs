@@ -98,6 +98,7 @@ impl Slide {
         validate_captions(&self.captions)?;
         validate_optional_text("/heading", &self.heading, MAX_LINE_LEN)?;
         validate_optional_text("/reason", &self.reason, MAX_CARD_LEN)?;
+        validate_optional_text("/what_if_note", &self.what_if_note, MAX_TEXT_LINE_LEN)?;
         let has_question = self.content.step().is_some_and(LessonStep::has_question);
         ensure_field("/reason", has_question || self.reason.is_empty(), || {
             msg!("lecture.needs_question")
@@ -138,6 +139,7 @@ impl Slide {
             ("/hide_until_answer", self.hide_until_answer.is_empty()),
             ("/overlap", !self.shows_intersection),
             ("/captions", self.captions.is_empty()),
+            ("/what_if_note", self.what_if_note.is_empty()),
         ] {
             ensure_field(path, is_absent, || msg!("lecture.needs_run"))?;
         }

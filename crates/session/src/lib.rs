@@ -38,7 +38,7 @@ pub mod toast;
 
 pub use active_run::edit::{Edit, NewBranch};
 pub use active_run::pointer::PointerMode;
-pub use active_run::{ActiveRun, Hold, PanelData, Seek, Simulation};
+pub use active_run::{ActiveRun, Hold, PanelData, Seek, Simulation, WhatIf};
 pub use document::{Document, Origin, RunId};
 pub use effect::{Announcement, BrowserEffect};
 pub use extension::hidden::Hidden;
@@ -47,7 +47,6 @@ pub use input::intent::{
     RequestKind, Selection, Theme, Tool, View,
 };
 pub use modal::Modal;
-pub use playback::mode::WhatIf;
 pub use player::{MainButton, NodeCommand, Player, Sentence};
 pub use session::{LateParts, Session, ToolRouter};
 pub use startup::StartupParams;

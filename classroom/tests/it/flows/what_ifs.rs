@@ -1,11 +1,16 @@
 //! A presenter's what-ifs at the questions of the built-in lectures.
 
 use quorate_classroom::extension::ClassroomSession as _;
-use quorate_classroom::lecture::built_in;
+use quorate_classroom::landing::state::Page;
 use quorate_classroom::lecture::plain_pages::QuestionPage;
 use quorate_classroom::lecture::state::SlideIntent;
+use quorate_classroom::lecture::state::addition::Addition;
+use quorate_classroom::lecture::state::store::{LectureEdit, LectureIntent};
+use quorate_classroom::lecture::{self, built_in};
+use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_protocol_api::host::NodeStatus;
+use quorate_run::{RequestState, WriteFate, describe_action};
 use quorate_session::{Announcement, BrowserEffect, Intent, Pane, Session};
 use quorate_sim::action::Action;
 use quorate_test_support::{millis, par_map, tier};
@@ -50,11 +55,16 @@ fn present(protocol: &str, plan: &[(u32, Value)]) -> TestUser {
     let options = json!([{"text": {"en": "Yes"}, "correct": true}, {"text": {"en": "No"}}]);
     let question =
         json!({"ask_at": "200ms", "until": "600ms", "prompt": {"en": "Well?"}, "options": options});
+    let mut user = open_slide(&run, &question);
+    go_to_question(&mut user);
+    user
+}
+
+fn open_slide(run: &Value, question: &Value) -> TestUser {
     let slide = json!({"content": {"run": run, "question": question}});
     let file = json!({"version": 2, "title": {"en": "Mine"}, "slides": [slide]});
     let mut user = open_with_query(&[("lecture", "mine.json")]);
     user.open_file("mine.json", &file.to_string());
-    go_to_question(&mut user);
     user
 }
 
@@ -75,44 +85,169 @@ fn actions(user: &TestUser) -> Vec<Action> {
     schedule.iter().map(|entry| entry.action).collect()
 }
 
+fn present_slide(lecture: &str, number: usize) -> TestUser {
+    let mut user = open_with_query(&[("lecture", lecture), ("step", &number.to_string())]);
+    go_to_question(&mut user);
+    user
+}
+
+fn title(user: &TestUser) -> String {
+    let what_if = user.session.active_run().what_if();
+    render(&what_if.expect("there is a what-if").title, Lang::En)
+}
+
+/// Returns the sentence, and the lines of the ending below it.
+fn ending(user: &TestUser) -> String {
+    let sentence = user.session.sentence(Pane::First);
+    let sentence = sentence.expect("the status is shown").text.lines;
+    let sentence = sentence.iter().map(|line| line.joined(Lang::En));
+    let report = user.session.active_run().what_if_report(Lang::En);
+    let lines = sentence.chain(report.expect("the what-if has ended"));
+    lines.collect::<Vec<_>>().join("\n  ")
+}
+
+fn ending_of(lecture: &str, number: usize, change: Intent) -> String {
+    let mut user = present_slide(lecture, number);
+    user.dispatch(change);
+    click(&mut user);
+    ending(&user)
+}
+
 #[test]
-fn crash_of_any_node_at_any_question_rests_on_an_outcome_or_a_reason() {
+fn any_crash_write_or_repair_at_any_question_is_named_and_rests_on_an_outcome() {
     let questions = built_in::all().iter().flat_map(QuestionPage::all_of);
-    let questions: Vec<_> = questions.step_by(tier::quick_or_soak(7, 1)).collect();
-    par_map(&questions, |question| {
-        let number = question.number.to_string();
-        let mut user = open_with_query(&[("lecture", question.lecture.id), ("step", &number)]);
-        go_to_question(&mut user);
+    let questions: Vec<_> = questions.enumerate().collect();
+    par_map(&questions, |(index, question)| {
+        let mut user = present_slide(question.lecture.id, question.number);
         let before = moment(&user);
-        for node in user.session.active_run().run().running_nodes().iter() {
-            let case = format!("{} without node {}", question.name(), node.0 + 1);
-            user.dispatch(kill(node.0));
+        let active = user.session.active_run();
+        let value = format!("x = {}", active.next_value());
+        let mut changes = vec![(Intent::WriteNextValue, format!("sent “write {value}”"))];
+        let repairs = active.repairs();
+        let repair = match repairs[..] {
+            [] => None,
+            [only] => Some(render(&describe_action(&only), Lang::En)),
+            _ => Some("all faults healed".to_owned()),
+        };
+        changes.extend(repair.map(|name| (Intent::ApplyActions(repairs), name)));
+        if index.is_multiple_of(tier::quick_or_soak(7, 1)) {
+            let crash = |node: NodeId| (kill(node.0), format!("node {} crashed", node.0 + 1));
+            changes.extend(active.run().running_nodes().iter().map(crash));
+        }
+        let open = active.run().requests().filter(|it| it.answered.is_none());
+        let name = |it: RequestState| render(&it.command.into(), Lang::En);
+        let open: Vec<String> = open.map(name).collect();
+
+        for (change, name) in changes {
+            user.dispatch(change.clone());
             click(&mut user);
+            let (title, ending, now) = (title(&user), ending(&user), user.now());
+            let case = format!("{}, {title}, at {now:?}\n  {ending}", question.name());
+            println!("{case}");
+            assert!(title.ends_with(&name) && !title.contains(','), "{case}");
+            let own = (change == Intent::WriteNextValue).then_some(&value);
+            for request in open.iter().chain(own) {
+                assert!(ending.contains(&format!("{request}**")), "{case}");
+            }
             let active = user.session.active_run();
-            let sentence = user
-                .session
-                .sentence(Pane::First)
-                .expect("the status is shown");
-            let notice = active.undecided_notice();
-            let lines = sentence.text.lines.iter();
-            let lines: Vec<_> = lines
-                .map(|it| format!("{} {}", it.headline, it.body))
-                .collect();
-            println!("{case}, at {} ms: {lines:?}", user.now().0 / 1_000);
-            assert!(sentence.status.is_settled() || notice.is_some(), "{case}");
-            assert!(
-                active.what_if().is_some() && user.now() > before.0,
-                "{case}"
-            );
-            assert!(
-                active.run().cursor().world.waiting_messages().is_empty(),
-                "{case}"
-            );
-            assert_eq!(user.node_status(node.0), NodeStatus::Down, "{case}");
+            let is_livelock = ending.contains("Livelock");
+            assert!(active.status().is_settled() || is_livelock, "{case}");
+            assert!(!ending.contains("Undecided") && now > before.0, "{case}");
+            let world = &active.run().cursor().world;
+            assert!(world.waiting_messages().is_empty(), "{case}");
+            if let Intent::ApplyAction(Action::Kill(node)) = change {
+                assert_eq!(user.node_status(node.0), NodeStatus::Down, "{case}");
+            }
             click(&mut user);
             assert_eq!(moment(&user), before, "{case}");
         }
     });
+}
+
+#[test]
+fn crash_of_the_leader_late_in_a_long_run_ends_with_an_election() {
+    for (nodes, at) in [(5, "200s"), (9, "60s")] {
+        let run = json!({"protocol": "raft", "params": {"nodes": nodes}, "plan": []});
+        let mut user = open_slide(&run, &json!({"ask_at": at, "until": at}));
+        user.wait_for("the slide", is_at_rest);
+        let leader = user.session.active_run().run().newest_leader().unwrap();
+        user.dispatch(kill(leader.0));
+        click(&mut user);
+        assert!(ending(&user).starts_with("Elected."), "{}", ending(&user));
+    }
+}
+
+#[test]
+fn duel_stops_after_a_few_rounds_however_it_is_played() {
+    for (slide, key) in [(15, "PageDown"), (16, " ")] {
+        let mut user = present_slide("paxos", slide);
+        let start = user.now();
+        user.dispatch(kill(1));
+        user.press_keys(&[key]);
+        user.wait_for("the ending", is_at_rest);
+        assert!(ending(&user).contains("Livelock:** nodes 1 and 3"));
+        assert!(user.now() < start.saturating_add(millis(2_000)));
+    }
+}
+
+#[test]
+fn no_crash_cures_the_split_vote() {
+    for node in 0..4 {
+        let mut user = present_slide("paxos", 3);
+        user.dispatch(kill(node));
+        click(&mut user);
+        let mut run = user.session.active_run().run().copy_to_cursor();
+        run.advance_to(millis(30_000));
+        let mut fates = run.requests().map(|it| it.write_fate());
+        assert!(fates.all(|it| it != Some(WriteFate::Committed)), "{node}");
+    }
+}
+
+#[test]
+fn crash_of_a_proposer_ends_on_the_value_that_is_chosen_without_it() {
+    let ending = ending_of("paxos", 6, kill(0));
+    assert!(ending.contains("chosen, but no node knows"), "{ending}");
+}
+
+#[test]
+fn slide_adds_its_note_to_the_ending_and_keeps_it_in_the_editor() {
+    let note = &built_in::quorums().slides[12].what_if_note;
+    assert!(!note.is_empty());
+    assert!(ending_of("quorums", 13, kill(2)).ends_with(&note.en));
+
+    let mut user = open_with_query(&[]);
+    let edit = |edit| Intent::from(LectureIntent::Edit(edit));
+    user.dispatch(edit(LectureEdit::Append(Addition::Lecture("quorums"))));
+    let mut slide = built_in::quorums().slides[12].clone();
+    slide.minutes = Some(9);
+    user.dispatch(edit(LectureEdit::ReplaceSlide(12, Box::new(slide))));
+    let (_, file) = user.reload().download(LectureIntent::Save.into());
+    let saved = lecture::parse(file.as_bytes()).unwrap();
+    assert_eq!(saved.slides[12].minutes, Some(9));
+    assert_eq!(saved.slides[12].what_if_note, *note);
+}
+
+#[test]
+fn title_and_ending_survive_undo_back_and_a_reload() {
+    let mut user = present_slide("paxos", 9);
+    user.press_keys(&["h", "r"]);
+    click(&mut user);
+    let text = |user: &mut TestUser| {
+        user.wait_for("the replay", is_at_rest);
+        (title(user), ending(user))
+    };
+    let before = text(&mut user);
+    let title = "What if: all faults healed, client D sent “write x = 10”";
+    assert_eq!(before.0, title);
+    user.dispatch(kill(0));
+    user.dispatch(Intent::Undo);
+    assert_eq!(text(&mut user), before);
+    user.dispatch(Page::Learn.into());
+    user.go_back();
+    assert_eq!(text(&mut user), before);
+    let mut user = user.reload();
+    assert_eq!(text(&mut user), before);
+    assert_eq!(actions(&open_url(&user.link())), actions(&user));
 }
 
 #[test]
@@ -206,12 +341,9 @@ fn broken_rule_keeps_the_whole_script_until_the_presenter_acts() {
 }
 
 #[test]
-fn what_if_without_an_outcome_says_so() {
-    // The presenter has turned manual mode on, and delivers nothing.
-    let mut user = present("vote", &[(190, write())]);
-    user.dispatch(Intent::ApplyAction(Action::Manual(true)));
-    click(&mut user);
-    assert!(user.session.active_run().undecided_notice().is_some());
+fn what_if_in_manual_mode_says_that_its_messages_wait() {
+    let ending = ending_of("quorums", 2, Intent::ApplyAction(Action::Manual(true)));
+    assert!(ending.contains("messages wait") && !ending.contains("Undecided"));
 }
 
 #[test]

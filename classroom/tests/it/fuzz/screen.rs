@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use quorate_classroom::activity::Activity;
 use quorate_classroom::extension::ClassroomSession as _;
+use quorate_core::i18n::Lang;
 use quorate_session::{Pane, Session};
 use quorate_session_harness::screen::ScreenReader;
 use quorate_sim::scenario::file::LayoutName;
@@ -105,7 +106,7 @@ fn read_visualizer(session: &Session) -> Screen {
         (Part::Narration, text(narration)),
         (
             Part::WhatIf,
-            text((active.what_if(), active.undecided_notice())),
+            text((active.what_if(), active.what_if_report(Lang::En))),
         ),
         (
             Part::Counterexample,

@@ -12,10 +12,10 @@ use quorate_sim::scenario::Scenario;
 use super::ActiveRun;
 use super::compare::with_setup;
 use super::setup::{SetupChange, with_setup_change};
+use crate::Document;
 use crate::document::RestorePoint;
 use crate::extension::{ExtensionState, Relation};
 use crate::search::CounterexampleReplay;
-use crate::{Document, WhatIf};
 
 /// A change of what the user has open.
 pub enum Edit {
@@ -85,9 +85,10 @@ impl ActiveRun {
                 return Ok(Edited { document, notice });
             }
             Edit::Setup(change) => {
-                let (old, branch) = match (&change, self.what_if(), &self.document.presented) {
+                let (old, branch) = match (&change, self.switched_rule(), &self.document.presented)
+                {
                     // A rule that a what-if has switched is not one of the settings to keep.
-                    (SetupChange::Reset, Some(WhatIf::Rule { .. }), Some(presented)) => {
+                    (SetupChange::Reset, Some(_), Some(presented)) => {
                         (&presented.document, presented.moment.branch)
                     }
                     _ => (&self.document, self.run().current_branch_id()),
@@ -100,6 +101,7 @@ impl ActiveRun {
             Edit::WhatIfSetup(change) => {
                 let mut edited = self.edited(Edit::Setup(change), before)?;
                 edited.document.presented = document.presented.or_else(|| Some(before.clone()));
+                edited.document.interventions = document.interventions;
                 edited.document.extension = document.extension.inherited(Relation::Restart);
                 return Ok(edited);
             }
@@ -112,13 +114,13 @@ impl ActiveRun {
             }
             Edit::Act(actions) => {
                 notice = match document.presented {
-                    Some(_) => self.act_in_what_if(&actions)?,
+                    Some(_) => self.act_in_what_if(&actions, &mut document.interventions)?,
                     None => self.act(&actions, &|_| false)?,
                 };
                 self.continue_after(&actions);
             }
             Edit::StartWhatIf(actions) => {
-                notice = self.act_in_what_if(&actions)?;
+                notice = self.act_in_what_if(&actions, &mut document.interventions)?;
                 // The inspector of a selection would replace the sequence diagram. In manual mode, the
                 // user goes on delivering the selected node's messages.
                 if !self.run().is_manual() || self.selected_node().is_none() {
@@ -128,7 +130,7 @@ impl ActiveRun {
                 self.continue_after(&actions);
                 document.presented = Some(before.clone());
             }
-            Edit::EndWhatIf => document.presented = None,
+            Edit::EndWhatIf => (document.presented, document.interventions) = (None, Vec::new()),
             Edit::OmitRemainingActions => {
                 self.simulation.run_mut().omit_remaining_actions()?;
                 self.continue_after(&[]);

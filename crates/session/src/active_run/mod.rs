@@ -57,6 +57,8 @@ pub use panel_data::PanelData;
 pub use play_state::Hold;
 pub(crate) use play_state::SavedPlayState;
 pub use simulation::Simulation;
+pub(crate) use what_if::Intervention;
+pub use what_if::WhatIf;
 
 /// The open document as it is on screen.
 pub struct ActiveRun {

@@ -14,8 +14,12 @@ impl ActiveRun {
         self.play_state.is_playing()
     }
 
+    /// Starts playback. In a what-if, it pauses at the ending.
     pub fn play(&mut self) {
-        self.play_state.play();
+        match self.what_if_ending().filter(|it| it.at > self.now()) {
+            Some(ending) => self.play_to(Stop::at(ending.at)),
+            None => self.play_state.play(),
+        }
     }
 
     pub fn pause(&mut self) {

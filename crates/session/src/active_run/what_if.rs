@@ -1,33 +1,70 @@
-//! Decides which of a prepared run's scheduled actions (its *script*) a what-if keeps, and where it ends.
+//! Records what a presenter does in a what-if, decides which of the prepared run's scheduled actions (its
+//! *script*) stay, and finds where the what-if ends.
 //!
 //! A what-if continues from the moment on screen, and normally leaves manual mode so that it plays by itself.
 //! It keeps the scripted actions up to the time at which the audience's question is answered, if there is
 //! one, except those that would undo the presenter's change.
 
+use quorate_core::i18n::{Lang, TextKey, render};
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::AdminCommand;
+use quorate_protocol_api::view_model::SafetyRule;
 use quorate_sim::action::{Action, TimedAction};
+use quorate_sim::scenario::Scenario;
 use quorate_view::playback::{Ending, find_ending};
+use serde::{Deserialize, Serialize};
 
 use super::ActiveRun;
 use crate::memo::Memo;
 
-/// Caches where a what-if ends. The key is its schedule, the time of its first action and the end of its
-/// script.
-pub(super) type EndingCache = Memo<(Vec<TimedAction>, Micros, Micros), Option<Ending>>;
+/// The number of changes that a title names.
+const MAX_NAMED_CHANGES: usize = 4;
+
+/// Caches where a what-if ends. The key is its schedule, the presenter's actions and the end of its script.
+pub(super) type EndingCache = Memo<(Vec<TimedAction>, Vec<TimedAction>, Micros), Ending>;
+
+/// How a what-if departs from the presented run.
+#[derive(Clone, PartialEq, Debug)]
+pub struct WhatIf {
+    pub title: LocalizedMsg,
+    /// If a rule has been disabled, what can go wrong without it. This particular run may not show that.
+    pub warning: Option<TextKey>,
+}
+
+/// One command of the presenter.
+#[derive(Clone, Copy, Serialize, Deserialize)]
+pub(crate) struct Intervention {
+    /// The action that stands for the command. Others may have come with it, such as one that adds a client.
+    timed_action: TimedAction,
+    /// Whether the command has repaired several faults at once.
+    heals_all: bool,
+}
+
+impl Intervention {
+    fn describe(&self) -> LocalizedMsg {
+        let action = self.timed_action.action;
+        match action.as_request() {
+            Some((client, _, command)) => {
+                let request = command.to_spelled_out_arg();
+                msg!("what_if.request", client = client, request = request)
+            }
+            None if self.heals_all => msg!("what_if.heal_all"),
+            None => quorate_run::describe_action(&action),
+        }
+    }
+}
 
 impl ActiveRun {
-    /// Performs a presenter's actions, and returns the notice about them, if any.
+    /// Performs a presenter's actions and adds them to `record`. Returns the notice about them, if any.
     pub(super) fn act_in_what_if(
         &mut self,
         actions: &[Action],
+        record: &mut Vec<Intervention>,
     ) -> Result<Option<LocalizedMsg>, LocalizedMsg> {
         let ends_manual_mode = actions.contains(&Action::Manual(false));
-        if !ends_manual_mode && self.goes_on_by_hand(actions) {
-            return self.act(actions, &|_| false);
-        }
+        let plays_on = ends_manual_mode || !self.goes_on_by_hand(actions);
         let question_end = self.constraints.question_end;
         let is_omitted = |scripted: &TimedAction| {
             question_end.is_some_and(|end| scripted.at > end)
@@ -35,18 +72,60 @@ impl ActiveRun {
                 || actions.iter().any(|own| undoes(scripted.action, *own))
         };
         let mut all = actions.to_vec();
-        if self.run().is_manual() && !ends_manual_mode {
+        if plays_on && self.run().is_manual() && !ends_manual_mode {
             all.push(Action::Manual(false));
         }
-        self.act(&all, &is_omitted)
+        let heals_all = actions.len() > 1 && actions == self.repairs();
+        let first = self.run().cursor().next_action_index;
+        let notice = self.act(&all, &|scripted| plays_on && is_omitted(scripted))?;
+        let performed = &self.run().schedule()[first..self.run().cursor().next_action_index];
+        let asked = performed.iter().take(actions.len());
+        let main = asked.max_by_key(|it| !matches!(it.action, Action::PlaceClient { .. }));
+        record.extend(main.map(|&timed_action| Intervention {
+            timed_action,
+            heals_all,
+        }));
+        Ok(notice)
     }
 
-    /// Returns the first action by which the current branch departs from the presented one.
-    pub(crate) fn first_what_if_action(&self) -> Option<TimedAction> {
-        let mut presented = self.document.presented.as_ref()?.actions().iter();
-        let mut actions = self.actions().iter();
-        let first = actions.find(|action| presented.next() != Some(*action))?;
-        Some(first.timed_action)
+    /// Returns what the presenter has done on the current branch, in order.
+    fn interventions(&self) -> impl Iterator<Item = &Intervention> {
+        let own = self.actions().iter().filter(|entry| entry.manual);
+        own.filter_map(|entry| {
+            let mut record = self.document.interventions.iter();
+            record.rfind(|it| it.timed_action == entry.timed_action)
+        })
+    }
+
+    /// Returns the rule that a what-if has switched, and whether it is now disabled.
+    pub(super) fn switched_rule(&self) -> Option<(&SafetyRule, bool)> {
+        let presented = &self.document.presented.as_ref()?.document;
+        self.panels().protocol.rules.iter().find_map(|rule| {
+            let disables =
+                |scenario: &Scenario| scenario.disabled_rules.iter().any(|id| id == rule.id);
+            let is_disabled = disables(&self.document.scenario);
+            (is_disabled != disables(&presented.scenario)).then_some((rule, is_disabled))
+        })
+    }
+
+    /// Returns the what-if, if the presenter has switched a rule or has acted on the current branch.
+    pub fn what_if(&self) -> Option<WhatIf> {
+        self.document.presented.as_ref()?;
+        let (switch, warning) = match self.switched_rule() {
+            // A rule's name describes the protocol without it.
+            Some((rule, true)) => (Some(rule.name.into()), Some(rule.hint)),
+            Some((rule, false)) => (Some(msg!("what_if.without", rule = rule.name)), None),
+            None => (None, None),
+        };
+        let actions = self.interventions().map(Intervention::describe);
+        let mut changes = switch.into_iter().chain(actions);
+        let join = |first, second| msg!("what_if.list", first = first, second = second);
+        let named = changes.by_ref().take(MAX_NAMED_CHANGES).reduce(join)?;
+        let title = match changes.next() {
+            Some(_) => msg!("what_if.title.more", changes = named),
+            None => msg!("what_if.title", changes = named),
+        };
+        Some(WhatIf { title, warning })
     }
 
     /// Returns the time of the last scheduled action, or the time at which the audience's question is
@@ -60,11 +139,12 @@ impl ActiveRun {
 
     /// Returns where a what-if ends, if the presenter has acted in it.
     pub(crate) fn what_if_ending(&self) -> Option<Ending> {
-        let changed_at = self.first_what_if_action()?.at;
+        let performed: Vec<_> = self.interventions().map(|it| it.timed_action).collect();
+        performed.first()?;
         let (run, start) = (self.run(), self.script_end());
-        let key = (run.schedule().to_vec(), changed_at, start);
-        self.ending
-            .get_or_insert_with(&key, || find_ending(&run.scenario(), changed_at, start))
+        let key = (run.schedule().to_vec(), performed, start);
+        let find = || find_ending(run, &key.1, start);
+        Some(self.ending.get_or_insert_with(&key, find))
     }
 
     /// Returns where the what-if ends, if the cursor has reached that time. Finding the ending is slow, so it
@@ -74,18 +154,14 @@ impl ActiveRun {
         (self.now() >= ending.at).then_some(ending)
     }
 
-    /// Returns the notice that a what-if has ended without an outcome.
-    pub fn undecided_notice(&self) -> Option<LocalizedMsg> {
-        let time = self.reached_ending()?.waited_in_vain?;
-        let notice = match self.run().newest_leader() {
-            Some(node) => msg!(
-                "presentation.undecided_with_leader",
-                node = node,
-                time = time
-            ),
-            None => msg!("presentation.undecided", time = time),
-        };
-        (!self.panels().status.is_settled()).then_some(notice)
+    /// Returns the lines that conclude a what-if, while the cursor is at its ending. They may have bold text.
+    pub fn what_if_report(&self, lang: Lang) -> Option<Vec<String>> {
+        let ending = self.reached_ending().filter(|it| it.at == self.now())?;
+        let lines = ending.lines.iter().map(|line| render(line, lang));
+        // The author's note assumes the author's rules.
+        let note = self.constraints.what_if_note.clone();
+        let note = note.filter(|_| self.switched_rule().is_none());
+        Some(lines.chain(note).collect())
     }
 
     /// Returns `true` if the presenter uses the controls of manual mode, in `actions` or before them.

@@ -38,6 +38,7 @@ impl RestorePoint {
             displaced_params: _,
             counterexample: _,
             presented: _,
+            interventions: _,
         } = document;
         let Moment {
             cursor,

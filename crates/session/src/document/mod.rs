@@ -30,6 +30,7 @@ use quorate_sim::scenario::tree::{BranchAction, BranchTree, SavedBranch};
 use serde::{Deserialize, Serialize};
 
 use crate::Pane;
+use crate::active_run::Intervention;
 use crate::active_run::presets::{Preset, Presets};
 use crate::extension::{ExtensionState, Relation};
 use crate::files::OpenedScenario;
@@ -60,6 +61,9 @@ pub struct Document {
     /// a prepared run, such as killing a node that the audience asks about. Discarding it returns
     /// to this state.
     pub(crate) presented: Option<Rc<RestorePoint>>,
+    /// What the presenter has done in the what-if, on any of its branches.
+    #[serde(default)]
+    pub(crate) interventions: Vec<Intervention>,
     pub extension: ExtensionState,
 }
 
@@ -94,6 +98,7 @@ impl Document {
             displaced_params: Default::default(),
             counterexample: None,
             presented: None,
+            interventions: Vec::new(),
             extension: ExtensionState::default(),
         }
     }

@@ -30,6 +30,8 @@ pub struct Constraints {
     /// The simulated time by which the run has shown the answer to the audience's question. A what-if drops
     /// the scheduled actions after that time.
     pub question_end: Option<Micros>,
+    /// A sentence to add to the ending of a what-if.
+    pub what_if_note: Option<String>,
     /// Whether the run belongs to the extension, as the run of a lesson does. Such a run does not become the
     /// user's [own sandbox](crate::Player::return_to_own_sandbox).
     pub is_borrowed: bool,

@@ -181,7 +181,7 @@ impl Player {
         }
     }
 
-    /// Sends a request. In manual mode, `client` may wait indefinitely for its previous response.
+    /// Sends a request. In manual mode or a what-if, `client` may wait a long time for its previous response.
     /// If it is still waiting, another client sends the request, and a toast says so.
     pub(super) fn send_request(
         &mut self,
@@ -191,8 +191,9 @@ impl Player {
         replicas: Option<NodeSet>,
     ) {
         let active = &self.active_run;
+        let may_wait = active.run().is_manual() || self.is_change_a_what_if();
         let stand_in = clients::stand_in(&active.focused().panels().cluster, client, node)
-            .filter(|_| active.run().is_manual() && self.is_experimenting());
+            .filter(|_| may_wait && self.is_experimenting());
         let (sender, placement) = stand_in.unwrap_or((client, None));
         let request = Action::Request {
             client: sender,
@@ -270,7 +271,7 @@ impl Player {
 
     /// Returns `true` if the next action would start a what-if, because a prepared run is being presented and
     /// has none yet.
-    pub(super) fn would_start_what_if(&self) -> bool {
+    fn would_start_what_if(&self) -> bool {
         let active = &self.active_run;
         self.view == View::Present
             && matches!(
@@ -279,6 +280,11 @@ impl Player {
             )
             && !active.constraints().acts_in_place
             && !self.is_idle_sandbox()
+    }
+
+    /// Returns `true` if the next change would start or continue a what-if.
+    pub(super) fn is_change_a_what_if(&self) -> bool {
+        self.would_start_what_if() || self.active_run.what_if().is_some()
     }
 
     /// Performs actions, and returns the notice about them, if any. On a prepared run, a presenter's

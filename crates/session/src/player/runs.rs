@@ -106,7 +106,7 @@ impl Player {
     ) -> Result<(), LocalizedMsg> {
         let change = SetupChange::Rule { id, disabled };
         let old = &self.active_run;
-        let is_what_if = self.would_start_what_if() || old.what_if().is_some();
+        let is_what_if = self.is_change_a_what_if();
         if !is_what_if || change.target(old.document(), old.selected_pane()) != Pane::First {
             return self.change_setup(change);
         }

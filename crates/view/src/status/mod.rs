@@ -32,8 +32,8 @@ pub use sentence::Reader;
 pub use text::{LineText, StatusText};
 
 use crate::outcome::{
-    Attempt, AttemptOutcome, Condition, Contrast, NoVote, RequestOutcome, RequestProgress,
-    Severity, SideAvailability, StaleLeader, WriteRemark,
+    Activity, Attempt, AttemptOutcome, Condition, Contrast, NoVote, Reason, RequestOutcome,
+    RequestProgress, Severity, SideAvailability, StaleLeader, WriteRemark,
 };
 use crate::spotlight::UserChoice;
 use crate::spotlight::request_row::RequestRow;
@@ -238,13 +238,7 @@ impl Status {
     /// Returns `true` if no line reports something still in progress, such as a request that is collecting
     /// votes.
     pub fn is_settled(&self) -> bool {
-        self.lines.iter().all(|line| match line {
-            StatusLine::Request(request) => request.progress.activity().is_none(),
-            StatusLine::Condition(it) => it.availability != SideAvailability::NoLeader,
-            StatusLine::Vote(vote) => vote.outcome == AttemptOutcome::NoQuorum,
-            StatusLine::NoLeader => false,
-            _ => true,
-        })
+        self.lines.iter().all(StatusLine::is_settled)
     }
 
     /// Returns the severity of the worst line.
@@ -321,6 +315,22 @@ impl StatusLine {
         match self {
             StatusLine::Request(request) => Some(request),
             _ => None,
+        }
+    }
+
+    pub(crate) fn is_settled(&self) -> bool {
+        match self {
+            StatusLine::Request(request) => match request.progress.activity() {
+                // The write is chosen, although its proposer crashed before it could tell anyone.
+                Some(Activity::Waiting { node: None }) => {
+                    matches!(request.reason, Some(Reason::Uncounted { .. }))
+                }
+                activity => activity.is_none(),
+            },
+            StatusLine::Condition(it) => it.availability != SideAvailability::NoLeader,
+            StatusLine::Vote(vote) => vote.outcome == AttemptOutcome::NoQuorum,
+            StatusLine::NoLeader => false,
+            _ => true,
         }
     }
 

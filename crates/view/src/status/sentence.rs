@@ -5,14 +5,15 @@
 
 use quorate_core::i18n::{Lang, render, render_capitalized};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_protocol_api::PropertyId;
 
 use super::text::describe_line;
 use super::{Advice, LineText, Remark, Status, StatusLine, StatusText};
-use crate::outcome::{Commit, Condition, RequestProgress, Severity};
-use crate::wording::Clause;
+use crate::outcome::{Commit, Condition, RequestOutcome, RequestProgress, Severity};
 use crate::wording::side::{describe_side, describe_sides};
 use crate::wording::voting::{describe_election, describe_internal_vote};
+use crate::wording::{Clause, sentence, sentences};
 
 /// Who reads the sentence.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -57,6 +58,21 @@ impl Status {
             remarks: remark.map(|remark| render(&remark.describe(&self.vocabulary, lang), lang)),
             advice: next_step.map(|advice| render(&advice.to_message(self.is_sharded), lang)),
         }
+    }
+
+    /// Returns one line that names a recent request and what has become of it. Unless it has succeeded or the
+    /// sentence is about it, the line also says why.
+    pub(crate) fn report_on(&self, request: &RequestOutcome) -> Option<LocalizedMsg> {
+        let mut entries = self.requests.entries.iter();
+        let entry = entries.find(|entry| entry.id == request.id)?;
+        let (title, outcome) = (entry.title(), entry.summary());
+        let line = msg!("what_if.outcome", request = title, outcome = outcome);
+        let mut shown = self.lines.iter().filter_map(StatusLine::request);
+        if entry.outcome.has_succeeded() || shown.any(|it| it.id == request.id) {
+            return Some(line);
+        }
+        let why = request.clause(false, &self.vocabulary).body?;
+        Some(sentences(sentence(line), why))
     }
 
     fn clauses_for_user(&self) -> Vec<Clause> {

@@ -1,10 +1,9 @@
 //! A presenter's changes to a prepared run, and the ways back to it.
 
-use quorate_core::ids::NodeId;
+use quorate_core::i18n::{Lang, render};
 use quorate_core::key;
 use quorate_run::BranchId;
-use quorate_session::{BranchIntent, Intent, MenuId, PresentIntent, Selection, View, WhatIf};
-use quorate_sim::action::Action;
+use quorate_session::{BranchIntent, Intent, MenuId, PresentIntent, Selection, View};
 
 use super::setup::{kill, open_example, tree};
 use crate::flows::user::TestUser;
@@ -19,11 +18,15 @@ fn present_prepared_run() -> TestUser {
     user
 }
 
-fn what_if(user: &TestUser) -> Option<Action> {
-    match user.session.active_run().what_if()? {
-        WhatIf::Action(action) => Some(action),
-        WhatIf::Rule { .. } => panic!("a rule has been switched"),
-    }
+fn what_if(user: &TestUser) -> Option<String> {
+    Some(render(
+        &user.session.active_run().what_if()?.title,
+        Lang::En,
+    ))
+}
+
+fn crash_of(node: u8) -> Option<String> {
+    Some(format!("What if: node {node} crashed"))
 }
 
 fn break_rule(disabled: bool) -> Intent {
@@ -108,11 +111,28 @@ fn undo_of_the_first_action_returns_to_the_prepared_run() {
     user.dispatch(kill(1));
     user.dispatch(kill(2));
     user.dispatch(Intent::Undo);
-    assert_eq!(what_if(&user), Some(Action::Kill(NodeId(1))));
+    assert_eq!(what_if(&user), crash_of(2));
     user.dispatch(Intent::Undo);
     assert_eq!((what_if(&user), tree(&user)), (None, prepared));
     user.dispatch(kill(2));
-    assert_eq!(what_if(&user), Some(Action::Kill(NodeId(2))));
+    assert_eq!(what_if(&user), crash_of(3));
+}
+
+#[test]
+fn title_names_every_change_that_is_still_in_force() {
+    let mut user = present_prepared_run();
+    for change in [kill(1), break_rule(true), kill(2)] {
+        user.dispatch(change);
+    }
+    let rule = "What if: Count only the replies received";
+    let both = Some(format!("{rule}, node 2 crashed, node 3 crashed"));
+    assert_eq!(what_if(&user), both);
+    let mut user = user.reload();
+    assert_eq!(what_if(&user), both);
+    user.dispatch(Intent::Undo);
+    assert_eq!(what_if(&user), Some(format!("{rule}, node 2 crashed")));
+    user.dispatch(Intent::Redo);
+    assert_eq!(what_if(&user), both);
 }
 
 #[test]
@@ -165,7 +185,7 @@ fn prepared_run_survives_reloads_of_its_what_if_run() {
     let prepared = tree(&user);
     user.dispatch(kill(1));
     let mut user = user.reload().reload();
-    assert_eq!(what_if(&user), Some(Action::Kill(NodeId(1))));
+    assert_eq!(what_if(&user), crash_of(2));
     user.press_keys(&["Backspace"]);
     assert_eq!((what_if(&user), tree(&user)), (None, prepared));
 }

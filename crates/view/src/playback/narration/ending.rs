@@ -1,13 +1,18 @@
-//! Finds the moment at which playback should stop to show the outcome of a run, if no author has chosen one.
+//! Finds the moment at which a what-if stops, and says what has become of its requests by then.
 
-use quorate_core::ids::Micros;
+use quorate_core::ids::{Micros, NodeSet};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::RequestId;
 use quorate_protocol_api::Protocol as _;
+use quorate_protocol_api::tally::Tally;
 use quorate_run::probe::{Diagnosis, diagnose};
-use quorate_run::{Run, open};
-use quorate_sim::scenario::Scenario;
+use quorate_run::tallies::Tallies;
+use quorate_run::{RequestState, Run};
+use quorate_sim::action::TimedAction;
 
 use super::MAX_EVENTS;
+use crate::outcome::{Judge, RequestOutcome};
 use crate::spotlight::UserChoice;
 use crate::stage::{cluster_view_showing, in_flight_messages};
 use crate::status::{Status, StatusLine, status};
@@ -21,92 +26,174 @@ const MIN_POLL_INTERVAL: Micros = Micros::from_millis(20);
 /// The interval between two checks of the status is `MIN_POLL_INTERVAL` plus the time waited so far divided
 /// by this.
 const POLL_SHARE: u64 = 20;
+/// The number of the script's requests that an ending awaits and reports.
+const MAX_SCRIPTED_REQUESTS: usize = 3;
+/// A duel is a livelock once its proposers have lost this many rounds. With a backoff, one wins much sooner.
+const LIVELOCK_ROUNDS: usize = 24;
+/// The number of lost rounds of a livelock that are played.
+const SHOWN_ROUNDS: usize = 4;
 
 /// The moment at which playback stops, because the run has an outcome or is not going to have one soon.
-#[derive(Clone, Copy, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Default)]
 pub struct Ending {
     pub at: Micros,
-    /// The request to show, if the status would otherwise describe only the cluster.
+    /// The request to put on the stage.
     pub request: Option<RequestId>,
-    /// If there is no outcome, the time for which one was awaited.
-    pub waited_in_vain: Option<Micros>,
+    /// A line for each request, and one that says why there is no outcome, if there is none. They may have
+    /// bold text.
+    pub lines: Vec<LocalizedMsg>,
 }
 
-/// Returns the first moment after `start` at which the status is [settled](Status::is_settled). If there is none,
-/// the run ends when its status has stopped changing.
-///
-/// `changed_at` selects the request that the ending may show: the last one that had no answer by that time.
-pub fn find_ending(scenario: &Scenario, changed_at: Micros, start: Micros) -> Option<Ending> {
-    let mut run = open(scenario).ok()?;
-    let max_events = MAX_EVENTS / u64::from(run.protocol().size());
+/// Returns the first moment after `start` at which the status is [settled](Status::is_settled), and so are the
+/// requests of the audience's question and those among the presenter's actions, which are `performed`.
+pub fn find_ending(run: &Run, performed: &[TimedAction], start: Micros) -> Ending {
+    let mut run = run.copy_to_cursor();
+    run.seek_to_time(start);
+    run.advance_bounded(start);
+    let (at, no_outcome) = play_out(&mut run, performed, start);
+    run.seek_to_time(at);
+    run.advance_bounded(at);
+    let state = State::new(&run, performed, Some(&diagnose(&run)));
+    let requests = state.requests.iter();
+    let lines = requests.filter_map(|request| state.status.report_on(request));
+    Ending {
+        at,
+        request: state.shown,
+        lines: lines.chain(no_outcome).collect(),
+    }
+}
+
+/// Returns the time of the ending, and why there is no outcome, if there is none. Unless that is a livelock,
+/// the run then ends when its status has stopped changing.
+fn play_out(
+    run: &mut Run,
+    performed: &[TimedAction],
+    start: Micros,
+) -> (Micros, Option<LocalizedMsg>) {
+    if run.is_manual() {
+        let at = start.saturating_add(AFTERMATH);
+        return (at, Some(msg!("what_if.manual")));
+    }
+    let last_step = run.position().step + MAX_EVENTS / u64::from(run.protocol().size());
     let (mut waited, mut next_probe) = (Micros::ZERO, AFTERMATH);
-    // The lines that are not settled, and the time since which the status has had them.
+    // The lines that are not settled, and the time since which the run has had them.
     let (mut open_lines, mut since) = (Vec::new(), start);
-    while waited < MAX_WAIT && run.position().step < max_events {
+    while waited < MAX_WAIT && run.position().step < last_step {
         waited = MAX_WAIT.min(Micros(
             waited.0 + MIN_POLL_INTERVAL.0 + waited.0 / POLL_SHARE,
         ));
         if !run.advance_bounded(start.saturating_add(waited)) {
             break;
         }
+        if let Some((at, nodes)) = livelock(run, start) {
+            return (at, Some(msg!("what_if.livelock", nodes = nodes)));
+        }
         let at = run.position().at;
-        let (_, mut status) = look(&run, changed_at, None);
+        let mut lines = State::new(run, performed, None).open_lines();
         let is_due =
-            is_quiet(&run) || open_lines.is_empty() && at >= since.saturating_add(AFTERMATH);
+            is_quiet(run) || open_lines.is_empty() && at >= since.saturating_add(AFTERMATH);
         // The probe is slow. It confirms an ending, and now and then looks for an obstacle that only it can find.
-        if status.is_settled() && is_due || waited >= next_probe {
+        if lines.is_empty() && is_due || waited >= next_probe {
             next_probe = next_probe.max(waited.saturating_add(waited));
-            let (request, probed) = look(&run, changed_at, Some(&diagnose(&run)));
-            if probed.is_settled() {
-                return Some(Ending {
-                    at,
-                    request,
-                    waited_in_vain: None,
-                });
+            lines = State::new(run, performed, Some(&diagnose(run))).open_lines();
+            if lines.is_empty() && !has_queued_request(run) {
+                return (at, None);
             }
-            status = probed;
         }
-        if status.is_settled() {
-            status.lines.clear();
-        }
-        if status.lines != open_lines {
-            (open_lines, since) = (status.lines, at);
+        if lines != open_lines {
+            (open_lines, since) = (lines, at);
         }
     }
-    Some(Ending {
-        at: since.saturating_add(AFTERMATH),
-        request: look(&run, changed_at, None).0,
-        waited_in_vain: Some(run.position().at.saturating_sub(start)),
-    })
+    let time = run.position().at.saturating_sub(start);
+    let at = since.saturating_add(AFTERMATH);
+    (at, Some(msg!("what_if.undecided", time = time)))
 }
 
-/// Returns the status. If it is settled and describes only the cluster, returns instead the last request that
-/// had no answer by `changed_at`, with the status that shows that request.
-fn look(
-    run: &Run,
-    changed_at: Micros,
-    diagnosis: Option<&Diagnosis>,
-) -> (Option<RequestId>, Status) {
-    let showing = |request| {
-        let choice = UserChoice {
-            request,
-            ..UserChoice::default()
+/// What the screen would show if the what-if ended at the cursor.
+struct State {
+    /// The presenter's last request or, if the status would describe only the cluster, the last one that had
+    /// no answer when they first acted.
+    shown: Option<RequestId>,
+    status: Status,
+    /// The requests of the question, and then those of the presenter.
+    requests: Vec<RequestOutcome>,
+}
+
+impl State {
+    fn new(run: &Run, performed: &[TimedAction], diagnosis: Option<&Diagnosis>) -> State {
+        let is_own = |request: &RequestState| {
+            let earlier = performed.iter().filter(|it| it.at <= request.invoked_at);
+            let mut sent = earlier.filter_map(|it| it.action.as_request());
+            sent.any(|(client, _, command)| {
+                (client, command) == (request.id.client, request.command)
+            })
         };
-        status(
-            run,
-            &cluster_view_showing(run, diagnosis, choice),
-            &run.properties(),
-        )
-    };
-    let usual = showing(None);
-    let is_about_cluster = |line: &StatusLine| matches!(line, StatusLine::Condition(_));
-    let in_question = run
-        .requests()
-        .rfind(|request| request.answered.is_none_or(|(at, _)| at > changed_at));
-    match in_question.filter(|_| usual.is_settled() && usual.lines.iter().all(is_about_cluster)) {
-        Some(request) => (Some(request.id), showing(Some(request.id))),
-        None => (None, usual),
+        let was_open = |request: &RequestState| {
+            let changed_at = performed.first().map(|first| first.at);
+            request.answered.is_none_or(|(at, _)| Some(at) > changed_at)
+        };
+        let recent = run.recent_requests().filter(|_| !run.is_under_load());
+        let (own, mut scripted): (Vec<_>, Vec<_>) = recent.partition(is_own);
+        // A question may be about a request that has been answered, such as a write whose only copy is at risk.
+        let last_sent = scripted.first().map(|last| last.invoked_at);
+        scripted.retain(|request| was_open(request) || Some(request.invoked_at) == last_sent);
+        scripted.truncate(MAX_SCRIPTED_REQUESTS);
+
+        let showing = |request| {
+            let choice = UserChoice {
+                request,
+                ..UserChoice::default()
+            };
+            let cluster = cluster_view_showing(run, diagnosis, choice);
+            (request, status(run, &cluster, &run.properties()))
+        };
+        let (mut shown, mut status) = showing(own.first().map(|request| request.id));
+        let is_about_cluster = |line: &StatusLine| matches!(line, StatusLine::Condition(_));
+        if status.is_settled()
+            && status.lines.iter().all(is_about_cluster)
+            && let Some(request) = scripted.iter().find(|request| was_open(request))
+        {
+            (shown, status) = showing(Some(request.id));
+        }
+        let tallies = Tallies::new(run);
+        let judge = Judge::new(&tallies, diagnosis);
+        let requests = own.into_iter().chain(scripted).rev();
+        State {
+            shown,
+            status,
+            requests: requests.map(|it| judge.request(it, None)).collect(),
+        }
     }
+
+    /// Returns the lines about what is still in progress.
+    fn open_lines(self) -> Vec<StatusLine> {
+        let requests = self.requests.into_iter().map(StatusLine::Request);
+        let lines = self.status.lines.into_iter().chain(requests);
+        lines.filter(|line| !line.is_settled()).collect()
+    }
+}
+
+/// If proposers have kept outbidding each other since `start`, returns a time early in their duel, and who
+/// they are.
+fn livelock(run: &Run, start: Micros) -> Option<(Micros, NodeSet)> {
+    let is_outbid = |tally: &Tally| {
+        let has_ended = !tally.outcome.is_open() && !tally.outcome.is_success();
+        has_ended && tally.request.is_some() && tally.subject.term() > 0 && !tally.no.is_empty()
+    };
+    let records = run.trace().tallies.before(run.position().step);
+    let lost: Vec<_> = records
+        .take_while(|record| record.at > start && !record.tally.is_decision())
+        .filter(|record| is_outbid(&record.tally))
+        .collect();
+    let proposers: NodeSet = lost.iter().map(|record| record.tally.collector).collect();
+    let is_livelock = lost.len() >= LIVELOCK_ROUNDS && proposers.len() > 1;
+    is_livelock.then(|| (lost[lost.len() - SHOWN_ROUNDS].at, proposers))
+}
+
+/// Returns whether a request has yet to be sent, because its client is waiting for an earlier one.
+fn has_queued_request(run: &Run) -> bool {
+    let mut clients = run.cursor().world.clients.iter();
+    !run.is_under_load() && clients.any(|state| !state.client.queued.is_empty())
 }
 
 fn is_quiet(run: &Run) -> bool {
