@@ -7,7 +7,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_session::extension::ExtensionIntent;
 use quorate_session::files::FilesIntent;
 use quorate_session::search::SearchIntent;
-use quorate_session::{Intent, Tool, View};
+use quorate_session::{Edit, Intent, Tool, View};
 
 use super::{Controller, dialogs};
 use crate::articles::state::OpenRun;
@@ -144,7 +144,7 @@ impl Controller<'_> {
                 true
             }
             Intent::Present(intent) => self.on_present(*intent),
-            Intent::ResetRun => self.reset_run(),
+            Intent::ResetRun => self.reset_run()?,
             Intent::Undo | Intent::Redo => {
                 self.undo_or_redo(*intent == Intent::Undo)?;
                 true
@@ -173,7 +173,7 @@ impl Controller<'_> {
     }
 
     /// Starts the activity over. Returns `false` if the player's own reset will do.
-    fn reset_run(&mut self) -> bool {
+    fn reset_run(&mut self) -> Result<bool, LocalizedMsg> {
         let scene = self.scene();
         if let Some(attempt) = scene.activity.challenge() {
             self.start_challenge(attempt.index());
@@ -181,15 +181,14 @@ impl Controller<'_> {
             // Stay in the task, so that further edits are still saved as its solution.
             let text = text.to_owned();
             self.reopen_program(&text);
-        } else if self.player.view() == View::Present
-            && scene.staging().is_some()
-            && scene.active.document().second.is_none()
-        {
+        } else if self.player.view() == View::Present && scene.staging().is_some() {
             // A slide begins at its first caption, which may be long after the start of its run.
+            let second = scene.active.document().second.clone();
             self.restart_step();
+            self.player.amend(Edit::Compare(second))?;
         } else {
-            return false;
+            return Ok(false);
         }
-        true
+        Ok(true)
     }
 }

@@ -11,7 +11,7 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_run::{RequestState, WriteFate, describe_action};
-use quorate_session::{Announcement, BrowserEffect, Intent, Pane, Session};
+use quorate_session::{Announcement, BrowserEffect, Intent, Pane, Session, Tool};
 use quorate_sim::action::Action;
 use quorate_test_support::{millis, par_map, tier};
 use serde_json::{Value, json};
@@ -248,6 +248,20 @@ fn title_and_ending_survive_undo_back_and_a_reload() {
     let mut user = user.reload();
     assert_eq!(text(&mut user), before);
     assert_eq!(actions(&open_url(&user.link())), actions(&user));
+}
+
+#[test]
+fn reset_starts_a_slide_again_and_keeps_its_comparison() {
+    let mut user = open_with_query(&[("lecture", "raft"), ("step", "9")]);
+    user.wait_for("the slide", is_at_rest);
+    let start = moment(&user);
+    go_to_question(&mut user);
+    user.dispatch(kill(1));
+    user.dispatch(Intent::OpenTool(Tool::Compare));
+    user.dispatch(Intent::ResetRun);
+    user.wait_for("the slide", is_at_rest);
+    assert_eq!(moment(&user), start);
+    assert!(user.session.active_run().second().is_some());
 }
 
 #[test]
