@@ -11,7 +11,7 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_protocol_api::host::NodeStatus;
 use quorate_run::{RequestState, WriteFate, describe_action};
-use quorate_session::{Announcement, BrowserEffect, Intent, Pane, Session, Tool};
+use quorate_session::{Announcement, BrowserEffect, Intent, Modal, Pane, Session, Tool};
 use quorate_sim::action::Action;
 use quorate_test_support::{millis, par_map, tier};
 use serde_json::{Value, json};
@@ -262,6 +262,14 @@ fn reset_starts_a_slide_again_and_keeps_its_comparison() {
     user.wait_for("the slide", is_at_rest);
     assert_eq!(moment(&user), start);
     assert!(user.session.active_run().second().is_some());
+}
+
+#[test]
+fn text_slide_can_be_shared_with_its_key() {
+    let mut user = open_with_query(&[("lecture", "raft"), ("step", "5")]);
+    assert!(user.session.scene().text_slide().is_some());
+    user.press_keys(&["q"]);
+    assert!(matches!(user.session.modal(), Modal::Share(_)));
 }
 
 #[test]

@@ -21,7 +21,8 @@ impl Player {
 
     /// Maps a lower-case key to an intent that concerns the run.
     pub fn run_binding(&self, key: &str, shift: bool) -> Option<Intent> {
-        if self.active_run.constraints().chrome.covers_stage {
+        // What covers the stage can be shared too.
+        if self.active_run.constraints().chrome.covers_stage && key != "q" {
             None
         } else if key == "d" {
             // Outside the Explore view, the key also closes the diagram.
