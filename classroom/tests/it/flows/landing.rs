@@ -2,6 +2,7 @@
 
 use quorate_classroom::articles;
 use quorate_classroom::articles::state::OpenRun;
+use quorate_classroom::experiments::EXPERIMENTS;
 use quorate_classroom::experiments::state::{ExperimentIntent, ExperimentStart};
 use quorate_classroom::extension::ClassroomSession as _;
 use quorate_classroom::homework::state::task::TaskIntent;
@@ -125,4 +126,17 @@ fn experiment_opens_beside_a_cluster_of_the_plotted_size() {
     };
     user.dispatch(ExperimentIntent::OpenAt(start).into());
     assert_eq!(user.session.active_run().panels().cluster.nodes.len(), 3);
+}
+
+/// A block's animation is measured in simulated time, and playback in the delays of messages.
+#[test]
+fn chain_of_an_experiment_grows_although_its_network_is_fast() {
+    for id in ["double-spend", "selfish-mining"] {
+        let index = EXPERIMENTS.iter().position(|it| it.id == id).unwrap();
+        let mut user = open_with_query(&[("view", "explore")]);
+        user.dispatch(ExperimentIntent::OpenAt(ExperimentStart::default_of(index)).into());
+        user.wait_ms(15_000.0);
+        let tree = &user.session.active_run().panels().cluster.blocktree;
+        assert!(tree.as_ref().unwrap().blocks.len() > 3, "{id}");
+    }
 }

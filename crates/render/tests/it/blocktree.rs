@@ -97,6 +97,24 @@ fn block_tree_layouts_have_no_overlaps() {
     );
 }
 
+/// An animation blends the present with earlier layouts, each of which must have a place for every node.
+#[test]
+fn nodes_stay_on_the_stage_while_the_tree_is_animated() {
+    let viewport = Viewport::from_pixels(1020.0, 541.0);
+    for (name, scenario) in chain_scenarios() {
+        let mut run = open_scenario(&scenario);
+        for ms in (0..3_000).step_by(10) {
+            run.advance_to(Micros::from_millis(ms));
+            let cluster = cluster_view(&run);
+            let layout = StageLayout::for_cluster(viewport, Arrangement::Ring, &cluster, false);
+            for disc in layout.nodes {
+                let is_whole = viewport.bounds().inflate(-disc.r).contains(disc.center);
+                assert!(is_whole && disc.r > 0.0, "{name} at {ms} ms: {disc:?}");
+            }
+        }
+    }
+}
+
 #[test]
 fn sides_of_a_partition_keep_their_lanes_and_their_tips_in_view() {
     // A single miner among nine falls far behind, and at first it has no block of its own.

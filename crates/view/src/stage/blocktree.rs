@@ -39,7 +39,8 @@ pub struct VisibleBlock {
     pub block: BlockView,
     /// The lowest node id on the miner's side of any partition, which identifies that side.
     pub component: NodeId,
-    /// Time since the block was mined, capped at [`ANIMATION_DURATION`].
+    /// Time since the block was mined, capped at [`ANIMATION_DURATION`]. The genesis block is never new,
+    /// because the nodes have no place in a tree without it.
     pub age: Micros,
 }
 
@@ -112,7 +113,10 @@ pub(crate) fn blocktree(run: &Run, sides: &[Side]) -> Option<Blocktree> {
             .map(|mined| VisibleBlock {
                 block: mined.block,
                 component: mined.component,
-                age: now.saturating_sub(mined.at).min(ANIMATION_DURATION),
+                age: match mined.block.parent {
+                    Some(_) => now.saturating_sub(mined.at).min(ANIMATION_DURATION),
+                    None => ANIMATION_DURATION,
+                },
             })
             .collect(),
         mining_shares: chains.iter().map(|chain| chain.mining_share()).collect(),

@@ -14,6 +14,7 @@ use crate::facts::messages::{MAX_MESSAGES_SEARCHED, first_message_of, message_ki
 use crate::outcome::SideAvailability;
 use crate::outcome::first_round::ancestors;
 use crate::spotlight::Scene;
+use crate::stage::blocktree::ANIMATION_DURATION;
 use crate::stage::{ClusterView, Layer, in_flight_messages};
 
 /// How long after a fault or a repair the cluster is expected to recover.
@@ -35,10 +36,15 @@ impl<'a> Traffic<'a> {
         cluster: &'a ClusterView,
         scripted_step: Option<Micros>,
     ) -> Traffic<'a> {
+        // The animation of each block would otherwise last for many hops of a fast network.
+        let shortest_hop = cluster
+            .blocktree
+            .as_ref()
+            .map_or(Micros::ZERO, |_| ANIMATION_DURATION);
         Traffic {
             run,
             cluster,
-            hop: scripted_step.unwrap_or_else(|| typical_hop(run)),
+            hop: scripted_step.unwrap_or_else(|| typical_hop(run).max(shortest_hop)),
             is_scripted: scripted_step.is_some()
                 || awaits_deliveries(run) && run.has_actions_ahead(),
         }
