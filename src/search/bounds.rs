@@ -120,7 +120,9 @@ fn warnings(target: &SearchTarget, lang: Lang) -> Html {
             notes.push(render(&note, lang));
         }
     }
-    if target.job.workload != Workload::Default && target.has_one_client() {
+    let has_only_plan =
+        target.job.workload != Workload::Default && target.job.library_starts.is_empty();
+    if has_only_plan && target.has_one_client() {
         notes.push(t(lang, key!("search.one_client")).to_owned());
     }
     html! {

@@ -143,10 +143,10 @@ impl JobRunner {
     fn suspend_search(
         &mut self,
         mut search: Box<CounterexampleSearch>,
-        counterexamples: Vec<Counterexample>,
+        mut counterexamples: Vec<Counterexample>,
     ) -> JobOutput {
         let memory_bytes = (self.memory_bytes)();
-        search.enforce_memory_limit(memory_bytes);
+        counterexamples.extend(search.enforce_memory_limit(memory_bytes));
         let report = SearchReport {
             progress: search.progress(),
             memory_bytes,

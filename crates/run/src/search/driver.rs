@@ -69,6 +69,9 @@ pub struct CounterexampleSearch {
     traces: BTreeMap<PropertyId, Vec<Step<DynProtocol>>>,
     /// The properties that some pass has checked in states in which they could have failed.
     exercised: Vec<PropertyId>,
+    /// The first counterexample that cannot be played. If the library can show the bug, it waits for the
+    /// end of the search.
+    unplayable: Option<Counterexample>,
 }
 
 impl CounterexampleSearch {
@@ -104,6 +107,7 @@ impl CounterexampleSearch {
             active: None,
             traces: BTreeMap::new(),
             exercised: Vec::new(),
+            unplayable: None,
             job,
             scenario,
             cases,
@@ -134,7 +138,15 @@ impl CounterexampleSearch {
             Some(reason) => self.finish_pass(&active, reason),
             None => self.active = Some(active),
         }
+        counterexamples.extend(self.take_unplayable());
         counterexamples
+    }
+
+    /// Returns the counterexample that cannot be played, once the search has ended without a better one.
+    fn take_unplayable(&mut self) -> Option<Counterexample> {
+        let is_done = self.is_done();
+        let found = self.unplayable.take_if(|_| is_done)?;
+        (!self.traces.contains_key(&found.property)).then_some(found)
     }
 
     /// Minimizes and schedules a violation.
@@ -148,18 +160,25 @@ impl CounterexampleSearch {
         let steps: Vec<_> = path.into_iter().map(|step| model.step(step)).collect();
         let case = &self.cases[active.pass.case];
         let mut found = build_counterexample(model, case, violation.property, &steps);
-        // The library is only a fallback, so one counterexample makes it unnecessary.
-        self.pending_passes.retain(|pass| !pass.is_in_library);
+        let is_in_library = active.pass.is_in_library;
         if let Goal::Library(index) = case.goal {
-            // The job's own scenario may still have a counterexample to the same property.
             found.library_start = Some(self.job.library_starts[index].clone());
-            return Some(found);
-        }
-        if case.scenario.params != self.scenario.params {
+        } else if case.scenario.params != self.scenario.params {
             found.link = Some(permalink::encode(&Scenario {
                 params: case.scenario.params.clone(),
                 ..self.scenario.clone()
             }));
+        }
+        // Without steps, the run has violated the property already.
+        if found.schedule.is_none() && !steps.is_empty() && !self.job.library_starts.is_empty() {
+            self.unplayable.get_or_insert(found);
+            return None;
+        }
+        // The library is only a fallback, so one counterexample makes it unnecessary.
+        self.pending_passes.retain(|pass| !pass.is_in_library);
+        if is_in_library {
+            // The job's own scenario may still have a counterexample to the same property.
+            return Some(found);
         }
         self.traces.insert(violation.property, steps);
         let is_open = |id: &PropertyId| is_falsifiable(id.kind()) && !self.traces.contains_key(id);
@@ -194,12 +213,14 @@ impl CounterexampleSearch {
     }
 
     /// Ends the search if `bytes`, the memory use of the whole process, exceeds the job's limit.
-    pub fn enforce_memory_limit(&mut self, bytes: u64) {
+    /// Returns the counterexample that has waited for the end, if any.
+    pub fn enforce_memory_limit(&mut self, bytes: u64) -> Option<Counterexample> {
         if bytes > self.job.max_bytes {
             self.coverage = self.coverage_if_stopped(StopReason::MemoryLimit);
             self.active = None;
             self.pending_passes.clear();
         }
+        self.take_unplayable()
     }
 
     /// Returns the coverage so far, in which the unfinished passes count as cancelled. Once the

@@ -41,7 +41,7 @@ pub struct SearchJob {
     pub start_time: Micros,
     pub budgets: Budgets,
     pub workload: Workload,
-    /// Where the default workload continues if a short search of the scenario finds nothing.
+    /// Where the search continues if a short one of the scenario finds nothing that can be played.
     pub library_starts: Vec<LibraryStart>,
     /// Whether to also check liveness once faults stop.
     pub check_liveness: bool,
@@ -52,19 +52,23 @@ pub struct SearchJob {
 }
 
 impl SearchJob {
-    /// Creates the job that needs no options. It uses the requests that are planned after
-    /// `start_time`, or else the default workload and the library's scenario for each disabled rule.
+    /// Creates the job that needs no options. It uses the requests that are planned after `start_time`, or
+    /// else the default workload, and falls back on the library's scenario for each disabled rule.
     pub fn automatic(scenario: &Scenario, start_time: Micros) -> Result<SearchJob, LocalizedMsg> {
-        let planned = SearchJob::for_scenario(scenario, start_time)?;
-        if actions_after(scenario, start_time).any(is_workload) {
-            return Ok(planned);
-        }
         let library_starts = disabled_rules(scenario)
             .filter_map(|rule| LibraryStart::for_rule(&scenario.protocol, &rule));
-        Ok(SearchJob {
+        let mut planned = SearchJob {
             library_starts: library_starts.collect(),
-            ..planned.into_default_workload(scenario)?
-        })
+            ..SearchJob::for_scenario(scenario, start_time)?
+        };
+        if actions_after(scenario, start_time).any(is_workload) {
+            // A later moment of the same run would only get around the limits on its faults.
+            planned
+                .library_starts
+                .retain(|start| start.link != planned.link);
+            return Ok(planned);
+        }
+        planned.into_default_workload(scenario)
     }
 
     /// Creates a job for the requests that are planned after `start_time`. Its budgets cover the

@@ -119,7 +119,7 @@ pub(super) fn passes(job: &SearchJob, info: &ProtocolInfo, cases: &[Case]) -> Ve
         .into_iter()
         .partition(|&index| cases[index].goal == Goal::Handover);
     let mut rounds = match own.len() {
-        1 => vec![(&own, job.max_states)],
+        1 if library.is_empty() => vec![(&own, job.max_states)],
         _ => ROUND_DIVISORS
             .map(|divisor| (&own, job.max_states / divisor))
             .to_vec(),

@@ -130,6 +130,22 @@ fn each_broken_rule_has_a_counterexample() {
     });
 }
 
+/// Breaking a rule plays the run again, so a search often starts during the election before the write.
+#[test]
+fn counterexample_can_be_played_wherever_the_repeated_run_has_got_to() {
+    let waits_ms = (0..=12_000).step_by(tier::quick_or_soak(4_000, 500));
+    par_map(waits_ms, |wait_ms: u32| {
+        let mut user = open_sandbox("raft");
+        user.wait_until_settled("the election");
+        user.dispatch(Intent::WriteNextValue);
+        user.wait_until_settled("the write");
+        user.dispatch(Intent::DisableRule("forget_vote", true));
+        user.wait_ms(wait_ms.into());
+        let name = format!("at {:?}", user.now());
+        find_and_play(&mut user, &name);
+    });
+}
+
 #[test]
 fn register_whose_quorums_need_not_intersect_has_a_stale_read() {
     let sizes = (2..=5).flat_map(|n| (1..n).flat_map(move |r| (1..=n - r).map(move |w| (n, r, w))));
