@@ -3,8 +3,8 @@
 use quorate_core::i18n::{render, render_capitalized, t};
 use quorate_core::{key, msg};
 use quorate_session::input::keys::{OTHER_SHORTCUTS, PRESENTER_SHORTCUTS};
+use quorate_session::search::SearchIntent;
 use quorate_session::search::state::SearchStatus;
-use quorate_session::search::{SearchIntent, labels};
 use quorate_session::share::ACCESSIBILITY_PAGE;
 use quorate_session::{Intent, Modal};
 use quorate_sim::scenario::file::LayoutName;
@@ -94,26 +94,18 @@ impl App {
         if session.search().is_verifying() {
             return Html::default();
         }
-        let states = state
-            .coverage
-            .as_ref()
-            .map_or(0, |coverage| coverage.states());
-        let states = labels::format_thousands(states);
-        let text = match state.status {
-            SearchStatus::Starting | SearchStatus::Searching => {
-                msg!("search.running", states = &*states)
-            }
-            SearchStatus::Paused => msg!("search.running.paused", states = &*states),
+        let text = match state.progress_text() {
+            Some(text) => text,
             // Show the notice only for the run that was searched. Otherwise the counterexample
             // would appear to belong to the wrong run.
-            SearchStatus::Found
-                if session
+            None if state.status == SearchStatus::Found
+                && session
                     .search()
                     .targets(session.active_run().focused().run()) =>
             {
                 msg!("search.running.found", time = state.start_time())
             }
-            _ => return Html::default(),
+            None => return Html::default(),
         };
         // The button stays mounted behind the dialog, which returns the focus to it.
         html! {

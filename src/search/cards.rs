@@ -109,18 +109,21 @@ pub(crate) fn coverage(state: &SearchState, lang: Lang) -> Html {
                     <li key={missed.property.as_str()}>{ labels::missed_summary(missed, lang) }</li>
                 }
             </ul>
-            <h4 class="eyebrow">{ t(lang, key!("search.covered")) }</h4>
-            <ul>
-                for (index, summary) in summaries.into_iter().enumerate() {
-                    <li key={index}>{ summary }</li>
-                }
-            </ul>
-            <h4 class="eyebrow">{ t(lang, key!("search.not_covered")) }</h4>
-            <ul>
-                for (index, note) in not_covered(state, coverage, target, lang).iter().enumerate() {
-                    <li key={index}>{ inline_markup(note) }</li>
-                }
-            </ul>
+            <details>
+                <summary>{ t(lang, key!("search.coverage")) }</summary>
+                <h4 class="eyebrow">{ t(lang, key!("search.covered")) }</h4>
+                <ul>
+                    for (index, summary) in summaries.into_iter().enumerate() {
+                        <li key={index}>{ summary }</li>
+                    }
+                </ul>
+                <h4 class="eyebrow">{ t(lang, key!("search.not_covered")) }</h4>
+                <ul>
+                    for (index, note) in not_covered(state, coverage, target, lang).iter().enumerate() {
+                        <li key={index}>{ inline_markup(note) }</li>
+                    }
+                </ul>
+            </details>
         </section>
     }
 }

@@ -4,10 +4,9 @@ use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::{key, msg};
-use quorate_run::search::{MEGABYTE, SearchProgress};
 use quorate_session::Intent;
 use quorate_session::search::state::{SearchState, SearchStatus};
-use quorate_session::search::{SearchIntent, SearchMismatch, labels};
+use quorate_session::search::{SearchIntent, SearchMismatch};
 use yew::prelude::*;
 
 use super::bounds::bounds_form;
@@ -102,76 +101,16 @@ fn progress_panel(state: &SearchState, lang: Lang) -> Html {
             state.status == SearchStatus::Starting || state.status == SearchStatus::Searching;
         return html! { <p class="search-note" hidden={!starting}>{ t(lang, key!("search.starting")) }</p> };
     };
-    if state.status == SearchStatus::Finished {
+    let Some(text) = state.progress_text() else {
         return html! { <div hidden=true /> };
-    }
-    let percent = u64::from(progress.states) * 100 / u64::from(progress.max_states.max(1));
-    let searching = msg!(
-        "search.searching",
-        pass = progress.pass,
-        passes = progress.pass_count,
-        topic = t(lang, labels::property_group_label(progress.group)),
-        strategy = t(lang, labels::strategy_label(progress.strategy))
-    );
+    };
+    let within_pass = f64::from(progress.states) / f64::from(progress.max_states.max(1));
+    let passes_done = f64::from(progress.pass - 1) + within_pass;
     html! {
-        <div class="search-progress" data-testid="search-progress">
-            <p class="search-status">{ render(&searching, lang) }</p>
-            <progress max="100" value={percent.to_string()} aria-label={t(lang, key!("search.count.progress"))} />
-            { statistics(&progress, state, lang) }
-        </div>
-    }
-}
-
-fn statistics(progress: &SearchProgress, state: &SearchState, lang: Lang) -> Html {
-    let limit = msg!(
-        "search.count.limit",
-        max = &*labels::format_thousands(progress.max_states.into())
-    );
-    let speed = state.states_per_second.map_or_else(
-        || "–".to_owned(),
-        |speed| labels::format_thousands(speed.into()),
-    );
-    let rows = [
-        (
-            "search-states",
-            labels::format_thousands(progress.states.into()),
-            key!("search.count.states"),
-            Some(render(&limit, lang)),
-        ),
-        (
-            "search-depth",
-            progress.depth.saturating_sub(1).to_string(),
-            key!("search.count.depth"),
-            None,
-        ),
-        ("search-speed", speed, key!("search.count.speed"), None),
-        (
-            "search-frontier",
-            labels::format_thousands(progress.frontier.into()),
-            key!("search.count.frontier"),
-            None,
-        ),
-        (
-            "search-memory",
-            labels::format_thousands(state.memory_bytes / MEGABYTE),
-            key!("search.count.memory"),
-            None,
-        ),
-    ];
-    html! {
-        <dl class="search-counts">
-            for (id, number, label, detail) in rows {
-                <div key={id}>
-                    <dd data-testid={id}>{ number }</dd>
-                    <dt>
-                        { t(lang, label) }
-                        if let Some(detail) = detail {
-                            <span class="muted">{ " " }{ detail }</span>
-                        }
-                    </dt>
-                </div>
-            }
-        </dl>
+        <label class="search-progress" data-testid="search-progress">
+            { render(&text, lang) }
+            <progress max={progress.pass_count.to_string()} value={passes_done.to_string()} />
+        </label>
     }
 }
 

@@ -42,8 +42,6 @@ pub enum JobOutput {
 pub struct SearchReport {
     /// The progress of the model checker's current pass, or `None` between passes.
     pub progress: Option<SearchProgress>,
-    /// The memory use of the worker.
-    pub memory_bytes: u64,
     /// The counterexamples found in this slice.
     pub counterexamples: Vec<Counterexample>,
     pub coverage: Coverage,
@@ -149,7 +147,6 @@ impl JobRunner {
         counterexamples.extend(search.enforce_memory_limit(memory_bytes));
         let report = SearchReport {
             progress: search.progress(),
-            memory_bytes,
             counterexamples,
             coverage: search.coverage(),
             is_done: search.is_done(),

@@ -132,7 +132,7 @@ test(
     });
     await openPaused(page);
     const progress = page.getByTestId("search-progress");
-    const stateCount = () => readText(page.getByTestId("search-states"));
+    const stateCount = () => readText(progress);
     await openModelChecker(page);
     await page.getByTestId("search-start").click();
     await expect(progress).toBeVisible();
@@ -164,7 +164,7 @@ test(
     await expectSearchStatus(page, "failed");
     await expectText(page.getByTestId("search-failed"), /out of memory.+unreachable executed/);
     await page.getByTestId("search-retry").filter({ hasText: "lower limits" }).click();
-    await expectText(progress, "333,333");
+    await expectText(progress, "states so far");
     await page.getByTestId("search-stop").click();
     await expectSearchStatus(page, "finished");
     await expectText(page.getByTestId("search-not-found"), "before you stopped the search");

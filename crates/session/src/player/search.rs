@@ -41,11 +41,7 @@ impl Player {
     }
 
     pub fn on_search_slice_ended(&mut self, result: JobResult) {
-        let now_ms = (self.clock)();
-        match self
-            .search
-            .on_slice_ended(result, now_ms, &mut self.effects)
-        {
+        match self.search.on_slice_ended(result, &mut self.effects) {
             Some(SearchEvent::Notice(kind, text)) if self.modal != Modal::Search => {
                 let open = Some((key!("search.show"), Intent::Search(SearchIntent::Open)));
                 self.toasts.add(kind, text, open);

@@ -48,7 +48,7 @@ pub const PRIMARY_BUDGETS: [BudgetKind; 10] = [
     BudgetKind::Skew,
 ];
 
-pub fn property_group_label(group: PropertyGroup) -> TextKey {
+fn property_group_label(group: PropertyGroup) -> TextKey {
     match group {
         PropertyGroup::Safety => key!("search.topic.safety"),
         PropertyGroup::Linearizability => key!("search.topic.history"),
@@ -56,7 +56,7 @@ pub fn property_group_label(group: PropertyGroup) -> TextKey {
     }
 }
 
-pub fn strategy_label(strategy: PassStrategy) -> TextKey {
+fn strategy_label(strategy: PassStrategy) -> TextKey {
     match strategy {
         PassStrategy::BreadthFirst => key!("search.strategy.bfs"),
         PassStrategy::Beam => key!("search.strategy.beam"),

@@ -200,7 +200,7 @@ impl SearchController {
             (SearchIntent::Retry { lower_limits }, _) => self.start(lower_limits, job_ids, effects),
             (SearchIntent::Pause, Some(_)) => state.status = SearchStatus::Paused,
             (SearchIntent::Resume, Some(id)) => {
-                state.resume();
+                state.status = SearchStatus::Searching;
                 effects.push(BrowserEffect::ResumeJob(id));
             }
             (SearchIntent::Stop, Some(_)) => self.stop(effects),
@@ -257,12 +257,11 @@ impl SearchController {
     pub(crate) fn on_slice_ended(
         &mut self,
         result: JobResult,
-        now_ms: f64,
         effects: &mut Vec<BrowserEffect>,
     ) -> Option<SearchEvent> {
         let state = Rc::make_mut(&mut self.state);
         let notice = match result {
-            Ok(JobOutput::Search(report)) => state.on_report(*report, now_ms),
+            Ok(JobOutput::Search(report)) => state.on_report(*report),
             Ok(_) => return None,
             Err(error) => Some(state.fail(error)),
         };

@@ -24,9 +24,6 @@ const LIMIT_DIVISOR: u32 = 3;
 const MIN_STATE_LIMIT: u32 = 1_000;
 const MIN_MEMORY_LIMIT: u64 = 32 * MEGABYTE;
 
-/// The weight of the latest sample in the moving average of the search speed.
-const SAMPLE_WEIGHT: f64 = 0.4;
-
 #[derive(Clone, PartialEq, Debug, Default)]
 pub enum SearchStatus {
     /// The user is choosing the bounds.
@@ -145,12 +142,6 @@ pub struct SearchState {
     pub status: SearchStatus,
     pub target: Option<SearchTarget>,
     pub progress: Option<SearchProgress>,
-    /// The worker's memory use in bytes.
-    pub memory_bytes: u64,
-    /// A moving average of the states explored per second.
-    pub states_per_second: Option<u32>,
-    /// The time in milliseconds and the state count of the last progress report.
-    last_sample: Option<(f64, u64)>,
     pub counterexamples: Rc<Vec<Counterexample>>,
     /// What the search has covered so far.
     pub coverage: Option<Coverage>,
@@ -220,7 +211,7 @@ impl SearchState {
         }
         let job = job.clone();
         self.status = SearchStatus::Starting;
-        (self.progress, self.states_per_second, self.last_sample) = (None, None, None);
+        self.progress = None;
         self.counterexamples = Rc::default();
         self.coverage = None;
         Some(job)
@@ -235,14 +226,8 @@ impl SearchState {
     }
 
     /// Applies the report of a slice. Returns the toast to show while the dialog is closed, if any.
-    pub(crate) fn on_report(
-        &mut self,
-        report: SearchReport,
-        now_ms: f64,
-    ) -> Option<(ToastKind, LocalizedMsg)> {
-        self.update_speed(report.coverage.states(), now_ms);
+    pub(crate) fn on_report(&mut self, report: SearchReport) -> Option<(ToastKind, LocalizedMsg)> {
         self.progress = report.progress.or(self.progress);
-        self.memory_bytes = report.memory_bytes;
         self.coverage = Some(report.coverage);
         let violated = report.counterexamples.last().cloned();
         if report.is_done {
@@ -274,23 +259,16 @@ impl SearchState {
         (ToastKind::Error, msg!("search.failed"))
     }
 
-    fn update_speed(&mut self, states: u64, now_ms: f64) {
-        if let Some((previous_ms, previous_states)) = self.last_sample
-            && now_ms > previous_ms
-        {
-            let current_rate =
-                states.saturating_sub(previous_states) as f64 * 1_000.0 / (now_ms - previous_ms);
-            let average = self.states_per_second.map_or(current_rate, f64::from);
-            self.states_per_second =
-                Some((average + SAMPLE_WEIGHT * (current_rate - average)) as u32);
+    /// Says how far the search has got, while it is running or paused.
+    pub fn progress_text(&self) -> Option<LocalizedMsg> {
+        let states = labels::format_thousands(self.coverage.as_ref().map_or(0, Coverage::states));
+        match self.status {
+            SearchStatus::Starting | SearchStatus::Searching => {
+                Some(msg!("search.running", states = &*states))
+            }
+            SearchStatus::Paused => Some(msg!("search.running.paused", states = &*states)),
+            _ => None,
         }
-        self.last_sample = Some((now_ms, states));
-    }
-
-    /// Resumes after a pause, which is excluded from the speed measurement.
-    pub(crate) fn resume(&mut self) {
-        self.last_sample = None;
-        self.status = SearchStatus::Searching;
     }
 
     /// Returns the time in the run at which the search starts.
@@ -343,7 +321,6 @@ mod tests {
         };
         SearchReport {
             progress: None,
-            memory_bytes: 64 * MEGABYTE,
             counterexamples: Vec::new(),
             coverage: Coverage {
                 passes: vec![pass],
@@ -390,17 +367,11 @@ mod tests {
     }
 
     #[test]
-    fn running_search_measures_speed_and_locks_bounds() {
+    fn running_search_locks_bounds() {
         let mut state = configured_search();
         assert!(state.start(false).is_some());
         assert_eq!(state.status, SearchStatus::Starting);
-        state.on_report(report(0), 100.0);
-        state.on_report(report(50_000), 350.0);
-        assert_eq!(state.states_per_second, Some(200_000));
-        // Time spent paused does not lower the measured speed.
-        state.resume();
-        state.on_report(report(50_010), 60_000.0);
-        assert_eq!(state.states_per_second, Some(200_000));
+        state.on_report(report(50_000));
         assert_eq!(state.status, SearchStatus::Searching);
         // The bounds cannot change during a search.
         let before = state
@@ -433,7 +404,7 @@ mod tests {
             .job
             .max_states;
         state.start(true);
-        assert_eq!(state.on_report(report(0), 0.0), None);
+        assert_eq!(state.on_report(report(0)), None);
         let (kind, text) = state.fail(JobError::new("no memory"));
         let crash = WorkerFailure {
             had_started: true,

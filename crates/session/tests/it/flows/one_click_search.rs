@@ -45,7 +45,6 @@ fn search(user: &mut TestUser, max_states: u64) -> Option<Counterexample> {
     let first = counterexamples.first().cloned();
     let report = SearchReport {
         progress: search.progress(),
-        memory_bytes: 0,
         counterexamples,
         coverage: search.coverage(),
         is_done: search.is_done(),
