@@ -4,6 +4,7 @@
 //! the events that were rewound stay in the old one.
 
 use quorate_core::i18n::{Lang, render, render_capitalized, t};
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_run::{BranchId, BranchSummary, Retention, Run};
 use quorate_session::search::labels::format_thousands;
@@ -71,9 +72,9 @@ pub(crate) fn BranchesDialog(props: &BranchesDialogProps) -> Html {
                             </Button>
                         </p>
                     }
-                    <p class="branch-retention" data-testid="branches-retention">
-                        { retention_text(tree.retention, lang) }
-                    </p>
+                    if let Some(text) = retention_warning(tree.retention) {
+                        <p class="branch-retention" data-testid="branches-retention">{ render(&text, lang) }</p>
+                    }
                 </>
             }
         </Dialog>
@@ -222,28 +223,14 @@ fn RenameForm(props: &RenameFormProps) -> Html {
     }
 }
 
-/// Describes how many events the run retains and how many it has discarded.
-fn retention_text(retention: Retention, lang: Lang) -> String {
-    let megabytes = (retention.bytes / 1_000_000).max(1) as u32;
-    let count = |events: usize| format_thousands(events as u64);
-    let message = msg!(
-        "branches.memory",
-        events = &*count(retention.events),
-        max = &*count(retention.max_events),
-        size = megabytes
-    );
-    let mut text = render(&message, lang);
+/// Says that the run has discarded its oldest events, or soon will.
+fn retention_warning(retention: Retention) -> Option<LocalizedMsg> {
     if retention.discarded > 0 {
-        text.push(' ');
-        text += &render(
-            &msg!(
-                "branches.evicted",
-                count = &*format_thousands(retention.discarded)
-            ),
-            lang,
-        );
+        let count = format_thousands(retention.discarded);
+        return Some(msg!("branches.evicted", count = &*count));
     }
-    text
+    let is_nearly_full = retention.events >= retention.max_events / 10 * 9;
+    is_nearly_full.then(|| msg!("branches.nearly_full"))
 }
 
 #[cfg(test)]

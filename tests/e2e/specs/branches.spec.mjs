@@ -36,7 +36,7 @@ test("a branch can be renamed, deleted and restored", SOAK, async ({ page }) => 
   await page.getByTestId("branch-name-field").fill("What if <b>2</b> dies?");
   await page.getByTestId("branch-name-field").press("Enter");
   await expectText(row, "What if <b>2</b> dies?");
-  await expectText(page.getByTestId("branches-retention"), /Events stored: \d+ of at most 360,000/);
+  await expect(page.getByTestId("branches-retention")).toHaveCount(0);
   await expectAccessible(page);
 
   await expect(branchButton(page, 0, "delete")).toHaveAttribute("aria-disabled", "true");
