@@ -27,7 +27,7 @@
 //!   `data-lost` counts its lost messages.
 //! - `play`, `step-forward`, `step-back`, `speed` and `timeline` (a slider in milliseconds).
 //! - `manual`: the switch. In manual mode, `waiting` has `deliver-1-2-0` (sender, receiver and number
-//!   on the link) and `timer-1-0`, and the stage has `target-deliver-1-2-0` and `target-timer-1-0`.
+//!   on the link) and `timer-1-0`, and the stage has `target-deliver-1-2-0`.
 //! - `explore`, `present`, `share`, and `menu`, which contains `files`, `undo`
 //!   and `language`.
 //! - `cluster-protocol`, which opens `protocol-raft`, and `cluster-nodes` in the top bar;

@@ -3,7 +3,6 @@
 use quorate_render::geometry::Rect;
 use quorate_render::stage::conversation::{FONT_SIZE, Target};
 use quorate_session::Intent;
-use quorate_sim::action::Action;
 use yew::prelude::*;
 
 use super::hooks::use_placement;
@@ -42,10 +41,7 @@ fn TargetButton(props: &TargetButtonProps) -> Html {
     let Rect { w, h, .. } = target.bounds;
     let bounds = Rect::from_center(target.bounds.center() * scale, w * scale, h * scale);
     let root = use_placement(bounds, FONT_SIZE * scale);
-    let class = classes!(
-        color_class(target.color),
-        (!matches!(target.action, Action::Deliver(_))).then_some("timer")
-    );
+    let class = color_class(target.color);
     html! {
         <div ref={root}>
             <Button id={format!("target-{}", action_id(target.action))} {class}

@@ -34,7 +34,8 @@ async fn forgotten_vote_elects_two_leaders() {
     find("rule-forget_vote[data-checked=true]").await;
 
     click_node(1).await;
-    for target in ["timer-1-0", "deliver-1-2-0", "deliver-2-1-0"] {
+    click("timer-1-0").await;
+    for target in ["deliver-1-2-0", "deliver-2-1-0"] {
         click(&format!("target-{target}")).await;
     }
     find("node-1[aria-label*='leader']").await;

@@ -1,5 +1,7 @@
 //! The targets of manual mode cover nothing, and a laptop has room for all those of a small cluster.
 
+use std::cell::Cell;
+
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::{Command, Key};
@@ -72,7 +74,7 @@ fn covered(bounds: Rect, layout: &StageLayout, groups: &[ShapeGroup]) -> Option<
     (covers_node || covers_client).then(|| "a node or client".to_owned())
 }
 
-/// Checks one picture, and returns the number of messages and timers that are left to the list.
+/// Checks one picture, and returns the number of messages that are left to the list.
 fn check(run: &Run, area: DrawingArea, name: LayoutName, lang: Lang, context: &str) -> usize {
     let cluster = cluster_view(run);
     let manual = cluster.manual.as_ref().expect("the run is in manual mode");
@@ -94,7 +96,7 @@ fn check(run: &Run, area: DrawingArea, name: LayoutName, lang: Lang, context: &s
         let mut earlier = targets[..index].iter();
         assert!(earlier.all(|it| !it.bounds.overlaps(bounds)), "{context}");
     }
-    manual.conversation(SELECTED).len() + manual.offered_timers(selected).count() - targets.len()
+    manual.conversation(SELECTED).len() - targets.len()
 }
 
 #[test]
@@ -120,4 +122,40 @@ fn targets_cover_no_label_and_no_node() {
             }
         });
     });
+}
+
+#[test]
+fn target_in_a_flowchart_lies_on_the_edge_that_its_message_takes() {
+    let [asks, votes] = [Cell::new(0), Cell::new(0)];
+    for protocol in ["raft", "paxos", "vote"] {
+        visit_round(protocol, &[("nodes", "5")], |run| {
+            let cluster = cluster_view(run);
+            let manual = cluster.manual.as_ref().expect("the run is in manual mode");
+            let layout = LAPTOP.layout(&cluster, LayoutName::Chart);
+            let chart = &layout.flow.as_ref().expect("it has a flowchart").charts[0];
+            let groups = draw_cluster(&cluster, &layout, Focus::default(), Lang::En);
+            let hub = chart.routing.hub;
+            // The collector sees all of its links, and a voter only its own.
+            for selected in (0..5).map(NodeId) {
+                for target in targets(manual, Some(selected), &layout, groups.iter(), Lang::En) {
+                    let Action::Deliver(key) = target.action else {
+                        panic!("{} is on the stage", target.description);
+                    };
+                    let (edge, count) = match (key.from.node(), key.to.node()) {
+                        (from, Some(to)) if from == hub => (layout.ask_edge(chart, to), &asks),
+                        (Some(from), to) if to == hub => (layout.vote_edge(chart, from), &votes),
+                        _ => continue,
+                    };
+                    let [start, .., end] = edge.0;
+                    let (center, bounds) = (target.bounds.center(), target.bounds);
+                    let has_end = |x| (bounds.x..bounds.right()).contains(&x);
+                    let is_on_edge = (start.y..end.y).contains(&center.y)
+                        && (has_end(start.x) || has_end(end.x));
+                    assert!(is_on_edge, "{protocol}: {}", target.description);
+                    count.set(count.get() + 1);
+                }
+            }
+        });
+    }
+    assert!(asks.get() > 0 && votes.get() > 0);
 }
