@@ -1,10 +1,8 @@
-//! The share dialog: a link to the current position, ways to put the run on slides, and files.
+//! The share dialog: a link to the current position, the code that embeds the run, and files.
 
 use quorate_core::i18n::{Lang, TextKey, render, t};
 use quorate_core::{key, msg};
-use quorate_render::export::options::ExportKind;
 use quorate_render::qr::{self, QrPath};
-use quorate_session::files::FilesIntent;
 use quorate_session::share::{CopyStatus, ShareIntent, ShareState, ShareTab, is_reachable_url};
 use quorate_session::{Intent, Tool};
 use yew::prelude::*;
@@ -38,7 +36,6 @@ pub(crate) fn ShareDialog(props: &ShareDialogProps) -> Html {
                 }
                 { match state.tab {
                     ShareTab::Link => link_tab(context, state),
-                    ShareTab::Slides => slides_tab(context, state),
                     ShareTab::Files => props.files_tab.clone().unwrap_or_default(),
                 } }
             }
@@ -57,48 +54,7 @@ fn tabs(selected: ShareTab, context: &AppContext) -> Html {
     html! {
         <div class="segmented-control share-tabs" role="group" aria-label={context.t(key!("share.title"))}>
             { tab("share-tab-link", ShareTab::Link, key!("share.link")) }
-            { tab("share-tab-slides", ShareTab::Slides, key!("slides.title")) }
             { tab("share-tab-files", ShareTab::Files, key!("export.title")) }
-        </div>
-    }
-}
-
-/// Renders the ways to put a run into web, office or printed slides.
-fn slides_tab(context: &AppContext, state: &ShareState) -> Html {
-    let export =
-        |id, label, kind| context.button(id, "", label, Intent::Files(FilesIntent::Export(kind)));
-    let share = |id, class, label, intent| context.button(id, class, label, Intent::Share(intent));
-    html! {
-        <div class="slides">
-            if state.can_embed {
-                <p>{ inline_markup(context.t(key!("slides.web"))) }</p>
-                <div class="share-row">
-                    { share("share-embed", "primary", key!("share.embed"), ShareIntent::CopyEmbedCode) }
-                </div>
-            } else {
-                <p class="share-omission" data-testid="share-no-embed">{ context.t(key!("share.no_embed")) }</p>
-            }
-            <p>{ inline_markup(context.t(key!("slides.office"))) }</p>
-            <div class="share-row">
-                { export("slides-gif", key!("slides.animation"), ExportKind::Gif) }
-                { share("share-copy", "", key!("share.copy"), ShareIntent::Copy) }
-            </div>
-            <p>{ inline_markup(context.t(key!("slides.still"))) }</p>
-            <div class="share-row">{ export("slides-picture", key!("slides.picture"), ExportKind::Stage) }</div>
-            { single_file_url().map(|url| html! {
-                <>
-                    <p>{ inline_markup(context.t(key!("slides.offline"))) }</p>
-                    <a class="download" href={url} download="quorate.html">
-                        { context.t(key!("bar.download_offline")) }
-                    </a>
-                </>
-            }) }
-            <p class="share-status" role="status" data-testid="share-status">
-                { copy_status(state.copy_status).map(|key| context.t(key)) }
-            </p>
-            if state.copy_status == CopyStatus::Failed {
-                { link_field(&state.copied_text, context.lang) }
-            }
         </div>
     }
 }
@@ -137,6 +93,15 @@ fn link_tab(context: &AppContext, state: &ShareState) -> Html {
             <Switch {id} {on} onchange={context.callback(Intent::Share(intent(!on)))}>{ label }</Switch>
         }
     };
+    let embed_hint = if state.can_embed {
+        key!("share.embed_hint")
+    } else {
+        key!("share.no_embed")
+    };
+    let shown_text = match state.copy_status {
+        CopyStatus::Failed => &state.copied_text,
+        _ => &link,
+    };
     let branches = msg!("share.with_branches", n = state.branch_count as u32);
     let language = msg!("share.with_lang", name = lang.native_name());
     html! {
@@ -147,10 +112,14 @@ fn link_tab(context: &AppContext, state: &ShareState) -> Html {
                 { too_long(state, &link, lang) }
             }
             <div class="share-side">
-                { link_field(&link, lang) }
+                { link_field(shown_text, lang) }
                 <div class="share-row">
                     <Button id="share-copy" intent={Intent::Share(ShareIntent::Copy)} class="primary">
                         { t(lang, key!("share.copy")) }
+                    </Button>
+                    <Button id="share-embed" intent={Intent::Share(ShareIntent::CopyEmbedCode)}
+                        hint={t(lang, embed_hint)} disabled={!state.can_embed}>
+                        { t(lang, key!("share.embed")) }
                     </Button>
                     if code.is_some() {
                         <Button id="share-large" intent={Intent::Share(ShareIntent::EnlargeQrCode(!state.qr_enlarged))}

@@ -18,7 +18,7 @@ use quorate_content::validate::{MAX_LINE_LEN, prefix_path};
 use quorate_core::ids::Micros;
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_core::msg;
-use quorate_run::{Deadline, Run};
+use quorate_run::{Deadline, Run, RunPosition};
 use quorate_sim::scenario::file::{Caption, LayoutName, validate_text};
 use quorate_sim::scenario::quiz::{Narration, Quiz};
 use quorate_sim::scenario::{VERSION, parse};
@@ -184,26 +184,30 @@ impl Slide {
         }
     }
 
-    /// Creates a slide from the current branch of a run, starting at the cursor.
+    /// Creates a slide from the current branch of a run, beginning at `start`.
     ///
     /// The slide plays to the end of the branch or to the last caption, whichever is later.
-    /// Captions before the currently visible one are dropped.
-    pub fn from_run(run: &Run, name: LocalizedString, captions: &[Caption]) -> Slide {
-        let cursor = run.position();
-        let current_caption = captions.iter().rposition(|caption| caption.at <= cursor.at);
+    /// Captions before the one that is visible at its start are dropped.
+    pub fn from_run(
+        run: &Run,
+        start: RunPosition,
+        name: LocalizedString,
+        captions: &[Caption],
+    ) -> Slide {
+        let current_caption = captions.iter().rposition(|caption| caption.at <= start.at);
         let mut captions = captions[current_caption.unwrap_or_default()..].to_vec();
         for caption in &mut captions {
-            caption.at = caption.at.max(cursor.at);
+            caption.at = caption.at.max(start.at);
         }
-        let last_caption_time = captions.last().map_or(cursor.at, |last| last.at);
+        let last_caption_time = captions.last().map_or(start.at, |last| last.at);
         let question = Quiz {
-            ask_at: cursor.at,
+            ask_at: start.at,
             until: run.end().at.max(last_caption_time),
             ..Quiz::default()
         };
         let step = LessonStep::new(run.scenario(), name, question);
         Slide {
-            start_event: Some(cursor.step),
+            start_event: Some(start.step),
             captions,
             ..Slide::new(SlideContent::Custom(Box::new(step)))
         }

@@ -36,7 +36,9 @@ fn captured_slide_round_trips_through_file() {
 
     let title = find_lesson("partitions").title;
     let mut lecture = Lecture::new(title.clone());
-    lecture.slides.push(Slide::from_run(&run, title, &[]));
+    lecture
+        .slides
+        .push(Slide::from_run(&run, start.0, title, &[]));
     let split_step = StepIndex::from_name("partitions/1").expect("the step exists");
     let referenced = Slide::new(SlideContent::BuiltIn(split_step));
     lecture.slides.push(referenced);

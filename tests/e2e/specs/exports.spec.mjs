@@ -191,13 +191,13 @@ test("pictures are valid SVG and PNG in the system's color scheme", async ({ pag
 });
 
 // Regression test: this sequence used to panic with "RefCell already mutably borrowed".
-test("'Make a picture' from a lesson opens the export dialog", async ({ page }) => {
+test("a lesson's stage can be exported as a picture", async ({ page }) => {
   await openApp(page, "./");
   await continueLesson(page);
   await expect(page.getByTestId("lesson-title")).toBeVisible();
   await openShareDialog(page);
-  await page.getByTestId("share-tab-slides").click();
-  await page.getByTestId("slides-picture").click();
+  await page.getByTestId("share-tab-files").click();
+  await page.getByTestId("export-stage").check();
   const crashScreen = page.getByTestId("crash");
   await expect(page.getByTestId("export-picture").or(crashScreen)).toBeVisible();
   expect(await crashScreen.allInnerTexts()).toEqual([]);

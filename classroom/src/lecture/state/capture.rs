@@ -1,8 +1,6 @@
 //! Making a slide of what is on screen.
 
-use quorate_session::ActiveRun;
-use quorate_session::active_run::presets::Presets;
-use quorate_session::playback::narration::Narrator;
+use quorate_session::{ActiveRun, Player};
 
 use crate::activity::Scene;
 use crate::lecture::{Slide, SlideContent};
@@ -41,8 +39,9 @@ fn prepared_slide(scene: Scene<'_>) -> Option<Slide> {
 }
 
 /// Creates a slide from what is on screen: the current lesson step, unless the user has changed its run or
-/// has paused it elsewhere than it rests by itself. Otherwise the slide is the run from its cursor on.
-pub(crate) fn capture_slide(scene: Scene<'_>, presets: &Presets) -> Slide {
+/// has paused it elsewhere than it rests by itself. Otherwise the slide is the run from its cursor on
+/// or, if it has finished, from where it would be replayed.
+pub(crate) fn capture_slide(scene: Scene<'_>, player: &Player) -> Slide {
     let Scene {
         active, position, ..
     } = scene;
@@ -50,7 +49,7 @@ pub(crate) fn capture_slide(scene: Scene<'_>, presets: &Presets) -> Slide {
         return slide;
     }
     let title = active.file().and_then(|file| file.title.as_ref());
-    let title = title.or_else(|| Some(&presets.of(active)?.name));
+    let title = title.or_else(|| Some(&player.presets().of(active)?.name));
     let title = title.filter(|_| active.is_focused());
     // A slide that a lecture defines is not part of the lesson.
     let slide = scene.lecture_slide().map(|slide| &slide.content);
@@ -61,9 +60,11 @@ pub(crate) fn capture_slide(scene: Scene<'_>, presets: &Presets) -> Slide {
     let title = title.cloned().unwrap_or_default();
     // The narrator has a step's captions without their markup.
     let captions = scene.slide_captions().filter(|_| active.is_focused());
-    let captions = captions.unwrap_or_else(|| Narrator::of_focused(active, presets).captions());
+    let captions = captions.unwrap_or_else(|| player.focused_narrator().captions());
+    let run = active.focused().run();
+    let start = player.start_if_finished(run).unwrap_or(run.position());
     Slide {
         layout: Some(active.layout()),
-        ..Slide::from_run(active.focused().run(), title, &captions)
+        ..Slide::from_run(run, start, title, &captions)
     }
 }

@@ -142,7 +142,7 @@ impl Controller<'_> {
         if self.scene().figure().is_some() {
             return Err(msg!("lecture.no_figure"));
         }
-        let slide = capture::capture_slide(self.scene(), self.player.presets());
+        let slide = capture::capture_slide(self.scene(), self.player);
         self.classroom.lectures.add_slide(slide)?;
         let omission = self.player.active_run.one_pane_notice();
         if self.classroom.lectures.is_unsaved() {

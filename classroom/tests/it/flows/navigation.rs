@@ -183,7 +183,6 @@ fn back_closes_a_dialog_and_forward_opens_it_again() {
     let hash = user.hash();
     let tools = [
         Tool::Share(ShareTab::Link),
-        Tool::Share(ShareTab::Slides),
         Tool::Share(ShareTab::Files),
         Tool::Branches,
         Tool::Search,

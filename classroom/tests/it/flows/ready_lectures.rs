@@ -291,7 +291,7 @@ fn only_a_slide_with_a_run_has_an_embed_code() {
         .enumerate()
     {
         let mut user = open_with_query(&[("lecture", "raft"), ("step", &(index + 1).to_string())]);
-        user.dispatch(Intent::OpenTool(Tool::Share(ShareTab::Slides)));
+        user.dispatch(Intent::OpenTool(Tool::Share(ShareTab::Link)));
         user.dispatch(Intent::Share(ShareIntent::CopyEmbedCode));
         let is_copied = matches!(
             user.effects.last(),

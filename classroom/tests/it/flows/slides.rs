@@ -3,6 +3,7 @@
 
 use quorate_classroom::extension::ClassroomSession as _;
 use quorate_classroom::lecture;
+use quorate_classroom::lecture::state::store::LectureIntent;
 use quorate_classroom::lesson::state::LearnIntent;
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
@@ -10,7 +11,7 @@ use quorate_render::export::options::ExportKind;
 use quorate_render::export::{ExportFormat, RenderOptions, export};
 use quorate_session::files::FilesIntent;
 use quorate_session::share::embed::{EmbedCommand, EmbedConfig};
-use quorate_session::share::{ShareIntent, ShareTab};
+use quorate_session::share::{ShareIntent, ShareState, ShareTab};
 use quorate_session::{BrowserEffect, Intent, Tool};
 
 use crate::flows::student::Student as _;
@@ -20,9 +21,11 @@ use crate::flows::user::{Launch, TestUser, launch, open_with_query};
 fn embed_in_slide(author: &mut TestUser) -> (TestUser, String) {
     author.dispatch(Intent::OpenTool(Tool::Share(ShareTab::Link)));
     author.dispatch(Intent::Share(ShareIntent::CopyEmbedCode));
-    let Some(BrowserEffect::CopyToClipboard { link, text }) = author.effects.pop() else {
+    let Some(BrowserEffect::CopyToClipboard { text, .. }) = author.effects.pop() else {
         panic!("nothing was copied");
     };
+    let source = text.split('"').nth(1).expect("the frame has a source");
+    let link = source.replace("&amp;", "&");
     let launch = Launch {
         link: Some(&link),
         embedded: Some(EmbedConfig {
@@ -31,6 +34,62 @@ fn embed_in_slide(author: &mut TestUser) -> (TestUser, String) {
         ..launch()
     };
     (launch.open(), text)
+}
+
+/// Returns the moments at which an embedded page, a link and a new slide start.
+fn starts(author: &mut TestUser) -> [Micros; 3] {
+    let (embedded, _) = embed_in_slide(author);
+    let link = author.session.modal().share_state().map(ShareState::link);
+    let link = link.as_deref();
+    let linked = Launch { link, ..launch() }.open();
+    author.dispatch(Intent::Share(ShareIntent::Close));
+    author.dispatch(LectureIntent::AddSlide.into());
+    let lecture = author.session.classroom().lectures.selected();
+    let start = lecture.and_then(|lecture| lecture.slides.last()?.start());
+    let start = start.expect("the slide has a run");
+    [embedded.now(), linked.now(), start]
+}
+
+#[test]
+fn finished_run_is_embedded_and_added_from_its_last_request_but_linked_as_it_is() {
+    // Heartbeats keep Raft from ever coming to a standstill.
+    for protocol in ["vote", "raft"] {
+        let mut author = open_with_query(&[("view", "explore")]);
+        author.dispatch(Intent::OpenSandbox(protocol));
+        let mut written_at = Micros::ZERO;
+        for _ in 0..2 {
+            author.wait_until_settled("the cluster");
+            written_at = author.now();
+            author.dispatch(Intent::WriteNextValue);
+        }
+        author.wait_ms(1_500.0);
+        let during = author.now();
+        assert_eq!(starts(&mut author), [during; 3], "{protocol}");
+
+        author.dispatch(Intent::Play(true));
+        author.wait_ms(15_000.0);
+        let expected = [written_at, author.now(), written_at];
+        assert_eq!(starts(&mut author), expected, "{protocol}");
+
+        author.dispatch(LectureIntent::Present(1).into());
+        let commits = |author: &TestUser| {
+            let requests = author.session.active_run().run().requests();
+            requests.filter(|it| it.answered.is_some()).count()
+        };
+        assert_eq!(commits(&author), 1, "{protocol}");
+        author.press_keys(&["PageDown"; 6]);
+        author.wait_ms(15_000.0);
+        assert_eq!(commits(&author), 2, "{protocol}");
+    }
+}
+
+#[test]
+fn finished_example_is_embedded_and_added_from_its_start() {
+    let mut author = open_with_query(&[("view", "explore")]);
+    author.dispatch(Intent::OpenPreset("vote-partition"));
+    author.wait_for("the end", |session| session.is_at_conclusion());
+    let expected = [Micros::ZERO, author.now(), Micros::ZERO];
+    assert_eq!(starts(&mut author), expected);
 }
 
 #[test]

@@ -213,7 +213,7 @@ impl Generator<'_> {
     fn tool(&mut self) -> Tool {
         any_variant!(self, Tool {
             2 => Compare,
-            3 => Share(*self.pick(&[ShareTab::Link, ShareTab::Slides, ShareTab::Files])),
+            3 => Share(*self.pick(&[ShareTab::Link, ShareTab::Files])),
             1 => Branches,
             1 => Search,
             1 => Help,

@@ -3,6 +3,8 @@
 //! An idle sandbox counts as playing even though nothing moves. The button's state therefore also
 //! depends on whether time can advance, so that it does not offer to pause a still picture.
 
+use quorate_run::{Run, RunPosition};
+
 use super::Player;
 use crate::{Seek, View};
 
@@ -31,7 +33,7 @@ impl Player {
             MainButton::Pause
         } else if can_move {
             MainButton::Play
-        } else if is_free && self.last_request_step().is_some() {
+        } else if is_free && replay_start(active.run()).is_some() {
             MainButton::Replay
         } else {
             MainButton::Disabled
@@ -40,14 +42,29 @@ impl Player {
 
     pub(crate) fn press_main_button(&mut self) {
         let replays = self.main_button() == MainButton::Replay;
-        if let Some(step) = self.last_request_step().filter(|_| replays) {
-            self.active_run.seek(Seek::Step(step));
+        if let Some(start) = replay_start(self.active_run.run()).filter(|_| replays) {
+            self.active_run.seek(Seek::Step(start.step));
         }
         self.active_run.set_playing(!self.active_run.is_playing());
     }
 
-    fn last_request_step(&self) -> Option<u64> {
-        let request = self.active_run.run().requests().next_back()?;
-        Some(request.invoke_step)
+    /// Returns where to start showing `run` again, if it has nothing more to show: where Replay starts. A
+    /// slide or an embedded page begins there, since its author means what they have just seen.
+    pub fn start_if_finished(&self, run: &Run) -> Option<RunPosition> {
+        let active = &self.active_run;
+        if self.is_live_demo() && active.constraints().leaves_user_free() {
+            replay_start(run).filter(|_| !run.has_actions_ahead() && !active.is_worth_watching())
+        } else {
+            (!self.focused_narrator().can_go_forward()).then(RunPosition::default)
+        }
     }
+}
+
+/// Returns the position just before the last request.
+fn replay_start(run: &Run) -> Option<RunPosition> {
+    let request = run.requests().next_back()?;
+    Some(RunPosition {
+        step: request.invoke_step,
+        at: request.invoked_at,
+    })
 }

@@ -17,8 +17,6 @@ use url::UrlFragment;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ShareTab {
     Link,
-    /// Embedding the run in slides.
-    Slides,
     /// Opening a file, and saving or exporting the run.
     Files,
 }
@@ -73,8 +71,8 @@ pub struct ShareState {
     pub with_layout: bool,
     /// Whether the QR code fills the window.
     pub qr_enlarged: bool,
-    /// Whether the cursor is past all captions and questions.
-    is_at_end: bool,
+    /// Where an embedded page starts, if not at the position of the link.
+    embed_start: Option<RunPosition>,
     /// The extension's notice about what the link leaves out, if any.
     pub omission: Option<LocalizedMsg>,
     /// Whether there is a run on screen for an embedded page to show.
@@ -128,7 +126,9 @@ impl ShareState {
             with_lang: true,
             with_layout: true,
             qr_enlarged: false,
-            is_at_end: !player.narrator().can_go_forward(),
+            embed_start: player
+                .start_if_finished(active.run())
+                .filter(|_| parts.substitute.is_none()),
             omission: parts.omission.clone(),
             can_embed: !parts.is_run_covered,
             copy_status: CopyStatus::NotCopied,
@@ -154,7 +154,7 @@ impl ShareState {
                 self.qr_enlarged = qr_enlarged;
                 return;
             }
-            // The dialog has the reason in place of the button.
+            // The button is disabled, and gives the reason.
             ShareIntent::CopyEmbedCode if !self.can_embed => return,
             ShareIntent::Copy | ShareIntent::CopyEmbedCode => {
                 self.copied_text = match intent {
@@ -246,18 +246,16 @@ impl ShareState {
         }
         fragment.lang = fragment.lang.filter(|_| self.with_lang);
         fragment.layout = fragment.layout.filter(|_| self.with_layout);
-        // If the run is at its end, start the copy on a slide from the beginning, so that the
-        // presenter can step through it.
-        if self.tab == ShareTab::Slides && self.is_at_end {
-            fragment.position = Some(RunPosition::default());
-        }
         fragment
     }
 
     /// Returns the `<iframe>` that embeds the run.
     fn embed_code(&self, title: &str) -> String {
         let title = title.replace('&', "&amp;").replace('"', "&quot;");
-        let link = UrlFragment::without_query(&self.link()).replacen('#', "?embed&keys#", 1);
+        let mut fragment = self.selected_fragment();
+        fragment.position = self.embed_start.or(fragment.position);
+        let link = fragment.link(&self.public_page);
+        let link = UrlFragment::without_query(&link).replacen('#', "?embed&keys#", 1);
         format!(
             r#"<iframe src="{}" title="Quorate: {title}" width="720" height="480" loading="lazy" allow="fullscreen"></iframe>"#,
             link.replace('&', "&amp;")
@@ -318,7 +316,7 @@ mod tests {
             with_lang: true,
             with_layout: true,
             qr_enlarged: false,
-            is_at_end: false,
+            embed_start: None,
             omission: None,
             can_embed: true,
             copy_status: CopyStatus::NotCopied,

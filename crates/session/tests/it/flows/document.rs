@@ -2,13 +2,12 @@
 
 use std::rc::Rc;
 
-use quorate_core::ids::{ClientId, Micros};
+use quorate_core::ids::Micros;
 use quorate_run::{BranchId, catalog};
 use quorate_session::files::FilesIntent;
 use quorate_session::navigation::HistoryEntry;
-use quorate_session::share::ShareTab;
 use quorate_session::share::embed::EmbedCommand;
-use quorate_session::{BranchIntent, Intent, Pane, Tool, View};
+use quorate_session::{BranchIntent, Intent, Pane, View};
 use quorate_test_support::read_repo_file;
 use serde_json::{Value, json};
 
@@ -56,18 +55,6 @@ fn results_of_assertions_are_shown_only_for_the_unchanged_run() {
     assert!(!is_shown(&user));
     user.dispatch(Intent::Undo);
     assert!(is_shown(&user.reload()));
-}
-
-#[test]
-fn embed_code_of_a_live_demo_opens_at_its_start() {
-    let mut user = open_explore();
-    user.dispatch(Intent::Write(ClientId(0)));
-    user.wait_until_settled("the write");
-    let end = EmbedCommand::GoToTime(Micros::from_millis(10_000));
-    user.session.handle_command(end).unwrap();
-    user.dispatch(Intent::OpenTool(Tool::Share(ShareTab::Slides)));
-    let link = user.session.modal().share_state().unwrap().link();
-    assert_eq!(open_link(&link).now(), Micros::ZERO);
 }
 
 #[test]
