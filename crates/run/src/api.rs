@@ -8,7 +8,6 @@ use std::rc::Rc;
 use quorate_core::ids::{ClientId, Micros};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::RequestId;
-use quorate_protocol_api::Protocol;
 use quorate_protocol_api::dynamic::DynProtocol;
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_sim::action::TimedAction;
@@ -20,9 +19,6 @@ use crate::probe::{Probe, ProbeCacheKey};
 use crate::record::Trace;
 use crate::tree::Run;
 use crate::{Cursor, MessageId, Retention, RunPosition};
-
-/// The approximate size of one node's state in a snapshot, in bytes.
-const BYTES_PER_NODE: usize = 512;
 
 impl Run {
     /// Returns the scenario that reproduces the current branch, including the user's actions.
@@ -199,17 +195,11 @@ impl Run {
         self.cursor.world.hash()
     }
 
-    /// Returns the amount of history retained. The byte count is an estimate.
+    /// Returns the amount of history retained.
     pub fn retention(&self) -> Retention {
-        let bytes = self.branches.iter().map(|branch| {
-            let snapshot =
-                size_of_val(&self.cursor) + BYTES_PER_NODE * usize::from(self.protocol.size());
-            branch.trace.bytes() + branch.snapshots.len() * snapshot
-        });
         Retention {
             events: self.retained_events(),
             max_events: MAX_TOTAL_EVENTS,
-            bytes: bytes.sum(),
             discarded: self.branch().trace.first_step(),
         }
     }

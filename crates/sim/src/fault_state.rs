@@ -47,14 +47,6 @@ impl FaultState {
         let (_, node) = self.placed_clients.iter().find(|(id, _)| *id == client)?;
         Some(*node)
     }
-
-    /// Returns the approximate memory use in bytes.
-    pub fn bytes(&self) -> usize {
-        size_of::<FaultState>()
-            + self.cut_links.heap_bytes()
-            + size_of_val(&self.degraded_links[..])
-            + size_of_val(&self.placed_clients[..])
-    }
 }
 
 impl<P: Protocol> World<P> {

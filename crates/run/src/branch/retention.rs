@@ -48,8 +48,6 @@ pub struct Retention {
     pub events: usize,
     /// Above this many events, the oldest are discarded.
     pub max_events: usize,
-    /// Approximate memory use.
-    pub bytes: usize,
     /// Events discarded from the current branch.
     pub discarded: u64,
 }

@@ -112,9 +112,4 @@ impl BlockHistory {
         self.tips.clear();
         self.update(world);
     }
-
-    pub(crate) fn bytes(&self) -> usize {
-        self.mined.capacity() * size_of::<MinedBlock>()
-            + self.tip_changes.capacity() * size_of::<TipChange>()
-    }
 }

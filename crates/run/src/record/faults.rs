@@ -51,8 +51,6 @@ impl FaultEffect {
 #[derive(Clone, Debug, Default)]
 pub struct FaultLog {
     effects: Vec<FaultEffect>,
-    /// The memory that the states of `effects` use.
-    state_bytes: usize,
 }
 
 impl FaultLog {
@@ -73,19 +71,12 @@ impl FaultLog {
     }
 
     pub(super) fn push(&mut self, effect: FaultEffect) {
-        self.state_bytes += effect.after.bytes();
         self.effects.push(effect);
     }
 
     /// Keeps only the effects of the first `steps` events.
     pub(super) fn rewind_to(&mut self, steps: u64) {
-        for effect in self.effects.drain(self.count_before(steps)..) {
-            self.state_bytes -= effect.after.bytes();
-        }
-    }
-
-    pub(super) fn bytes(&self) -> usize {
-        self.effects.capacity() * size_of::<FaultEffect>() + self.state_bytes
+        self.effects.truncate(self.count_before(steps));
     }
 
     fn count_before(&self, step: u64) -> usize {

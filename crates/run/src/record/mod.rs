@@ -234,17 +234,6 @@ impl Trace {
         trace
     }
 
-    /// Returns the approximate memory use in bytes.
-    pub(crate) fn bytes(&self) -> usize {
-        self.events.capacity() * size_of::<RecordedEvent>()
-            + self.messages.capacity() * size_of::<RecordedMessage>()
-            + self.operations.capacity() * size_of::<Operation>()
-            + self.markers.capacity() * size_of::<TraceMarker>()
-            + self.faults.bytes()
-            + self.tallies.bytes()
-            + self.blocks.bytes()
-    }
-
     fn update_chunk_end(&mut self, number: u32, end: Micros) {
         let chunk =
             (number / MESSAGES_PER_CHUNK - self.first_message / MESSAGES_PER_CHUNK) as usize;

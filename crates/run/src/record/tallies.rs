@@ -179,10 +179,6 @@ impl TallyHistory {
         self.stalls = stalls.into();
     }
 
-    pub(crate) fn bytes(&self) -> usize {
-        self.records.capacity() * (size_of::<TallyRecord>() + size_of::<usize>())
-    }
-
     fn record(&self, number: usize) -> &TallyRecord {
         &self.records[number - self.first_number]
     }

@@ -48,10 +48,6 @@ impl LinkSet {
         self.combine_rows(other, |own, other| own & other)
     }
 
-    pub(crate) fn heap_bytes(&self) -> usize {
-        size_of_val(&self.rows[..])
-    }
-
     pub(super) fn insert(&mut self, from: Endpoint, to: Endpoint) {
         let index = self.row_index(from);
         if self.rows.len() <= index {
