@@ -51,7 +51,6 @@ impl App {
         let is_part_of_scene = default == PanelDefault::Prepared(Some(tab))
             || (self.has_slide_layout() && tab == Panel::Sequence);
         let id = tab_id(tab);
-        let side = self.session.active_run().selected_pane();
         html! {
             <aside class={classes!("side-panel", is_part_of_scene.then_some("part-of-scene"))} data-panel={id}
                 data-testid="panel" aria-label={t(lang, key!("panel.label"))}>
@@ -68,9 +67,6 @@ impl App {
                     aria-labelledby={has_tabs.then(|| format!("tab-{id}"))}>
                     { content }
                 </div>
-                <key="status">
-                    if has_tabs && tab == Panel::Check { { self.full_status(side) } }
-                </>
                 if has_tabs {
                     <p key="foot" class="side-panel-foot">{ t(lang, key!("stage.time")) }{ self.clock() }</p>
                 }
@@ -182,6 +178,12 @@ impl App {
         html! {
             <>
                 { properties::property_list(&panels.properties, session.lang()) }
+                if self.has_details() {
+                    <section class="card">
+                        <h2 class="eyebrow">{ t(session.lang(), key!("status.label")) }</h2>
+                        { self.full_status(session.active_run().selected_pane()) }
+                    </section>
+                }
                 { properties::history(&panels.history, panels.cluster.clients.len() > 1, session.lang()) }
             </>
         }

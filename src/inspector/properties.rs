@@ -46,6 +46,7 @@ fn property_row(state: &PropertyState, lang: Lang) -> Html {
         0 => Intent::GoToTime(position.at),
         step => Intent::GoToStep(step),
     };
+    let reason = html! { <p class="property-reason">{ render(&state.reason, lang) }</p> };
     html! {
         <li key={state.property.id.as_str()} class={classes!("row", "property", status_id)}
             data-property={state.property.id.as_str()} data-status={status_id}>
@@ -55,9 +56,10 @@ fn property_row(state: &PropertyState, lang: Lang) -> Html {
                     <span class={classes!("pill", class)}>{ t(lang, key) }</span>
                 </summary>
                 <p class="muted small-text">{ t(lang, state.property.hint) }</p>
+                if state.violated_at.is_none() { { reason.clone() } }
             </details>
-            <p class="property-reason">{ render(&state.reason, lang) }</p>
             if let Some(position) = state.violated_at {
+                { reason }
                 <Button id="jump-to-violation" intent={seek_to_violation(position)} class="small">
                     { render(&match state.status {
                         PropertyStatus::NotGuaranteed => msg!("properties.jump_there", time = position.at),

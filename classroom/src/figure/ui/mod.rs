@@ -42,13 +42,13 @@ pub(crate) fn log_inputs(app: &App) -> Option<Html> {
     Some(html! { <LogInputs {grid} /> })
 }
 
-/// Renders the questions before the guarantees, of which none is tested until a figure's run starts.
+/// Renders a figure's questions in place of the guarantees, of which none is tested until its run starts.
 pub(crate) fn check_tab(app: &App, guarantees: Html) -> Html {
     let session = app.session();
     html! {
         <>
-            { questions::questions(session, &app.context()) }
             if session.scene().figure().is_none() { { guarantees } }
+            { questions::questions(session, &app.context()) }
         </>
     }
 }

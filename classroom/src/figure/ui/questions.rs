@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 use crate::extension::ClassroomSession as _;
 use crate::figure::state::{Figure, FigureIntent, Mode};
-use crate::figure::{Evidence, GridKind, Guess, Question};
+use crate::figure::{Evidence, Guess, Question};
 
 /// Renders the questions about the figure or, in a live run, an offer to ask them.
 pub(crate) fn questions(session: &Session, context: &AppContext) -> Html {
@@ -26,25 +26,10 @@ pub(crate) fn questions(session: &Session, context: &AppContext) -> Html {
                 html! { <>{ result(figure, context) }{ answers(figure, context) }</> }
             }
         },
-        None if session.scene().editable_logs().is_some() => html! {
-            <>
-                <p>{ context.t(key!("figure.offer")) }</p>
-                <div class="figure-buttons">
-                    { context.button(
-                        "figure-from-run",
-                        "",
-                        key!("figure.from_run"),
-                        Intent::from(FigureIntent::FromRun),
-                    ) }
-                    { context.button(
-                        "figure-exercise",
-                        "",
-                        key!("figure.new_exercise"),
-                        Intent::from(FigureIntent::NewExercise(GridKind::Logs)),
-                    ) }
-                </div>
-            </>
-        },
+        None if session.scene().editable_logs().is_some() => {
+            let intent = Intent::from(FigureIntent::FromRun);
+            context.button("figure-from-run", "link", key!("figure.from_run"), intent)
+        }
         None => return Html::default(),
     };
     html! { <section class="card figure" data-testid="figure">{ content }</section> }
