@@ -200,16 +200,19 @@ impl App {
         html! {
             <>
                 { self.about() }
-                <div class="card" hidden={has_only_rules}>
-                    <Switch id="compare" on={active.second().is_some()}
-                        onchange={context.callback(Intent::OpenTool(Tool::Compare))}>
-                        { context.t(key!("settings.compare")) }
-                    </Switch>
-                    <p class="muted small-text">{ context.t(key!("settings.compare_hint")) }</p>
-                </div>
                 <Settings scenario={focused.initial_scenario().clone()} protocol={focused.panels().protocol.clone()}
-                    error={active.param_error().cloned()} {has_only_rules}
-                    cluster_note={self.outlet(Outlet::ClusterNote, Html::default())} />
+                    error={active.param_error().cloned()} {has_only_rules}>
+                    { self.outlet(Outlet::ClusterNote, Html::default()) }
+                    <div class="collapsible" title={context.t(key!("settings.compare_hint"))}>
+                        <Switch id="compare" on={active.second().is_some()}
+                            onchange={context.callback(Intent::OpenTool(Tool::Compare))}>
+                            { context.t(key!("settings.compare")) }
+                        </Switch>
+                        <p class="muted small-text" hidden={active.second().is_none()}>
+                            { context.t(key!("settings.compare_hint")) }
+                        </p>
+                    </div>
+                </Settings>
             </>
         }
     }

@@ -30,7 +30,8 @@ pub(crate) struct SettingsProps {
     /// Why the last change was rejected.
     pub error: Option<ParamError>,
     /// Shown under the parameters.
-    pub cluster_note: Html,
+    #[prop_or_default]
+    pub children: Html,
     #[prop_or_default]
     pub has_only_rules: bool,
 }
@@ -59,6 +60,8 @@ impl SettingsForm {
 pub(crate) fn Settings(props: &SettingsProps) -> Html {
     let context = use_app_context();
     let lang = context.lang;
+    // A change of the parameters must not fold them away, so only the protocol is a dependency.
+    let shows_params = use_memo(props.protocol.id, |_| params::starts_open(&props.protocol));
     let form = SettingsForm {
         context,
         scenario: props.scenario.clone(),
@@ -66,13 +69,16 @@ pub(crate) fn Settings(props: &SettingsProps) -> Html {
         error: props.error.clone(),
     };
     if props.has_only_rules {
-        return html! { <div class="settings" data-testid="settings">{ rules::rules(&form) }</div> };
+        return html! { <div class="settings" data-testid="settings">{ rules::rules(&form, false) }</div> };
     }
     html! {
         <div class="settings" data-testid="settings">
-            { params::params(&form) }
-            { props.cluster_note.clone() }
-            { rules::rules(&form) }
+            { rules::rules(&form, true) }
+            <details class="collapsible" data-testid="parameters" open={*shows_params}>
+                <summary><h2 class="eyebrow">{ t(lang, key!("settings.parameters")) }</h2></summary>
+                { params::params(&form) }
+            </details>
+            { props.children.clone() }
             <details class="collapsible">
                 <summary><h2 class="eyebrow">{ t(lang, key!("settings.network")) }</h2></summary>
                 { network::network(&form) }

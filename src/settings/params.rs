@@ -2,9 +2,9 @@
 //! and the number of nodes are chosen in the top bar.
 
 use quorate_core::i18n::{render, t};
-use quorate_core::{key, msg};
+use quorate_core::msg;
 use quorate_protocol_api::params::{NO, ParamKind, ParamSpec, ParamValue, YES};
-use quorate_protocol_api::view_model::UnsafeSetting;
+use quorate_protocol_api::view_model::{ProtocolInfo, UnsafeSetting};
 use quorate_session::Intent;
 use quorate_view::stage::cluster_sizes::NODES_PARAM;
 use web_sys::HtmlTextAreaElement;
@@ -15,18 +15,23 @@ use crate::widgets::icons::{Icon, outline_icon};
 use crate::widgets::number_field::NumberField;
 use crate::widgets::{field_value, selected_index};
 
+/// A longer list starts folded. The top bar has the parameters that are changed most often.
+const MAX_OPEN_PARAMS: usize = 5;
+
+/// Returns whether the list starts open, because it is short or explains an unsafe setting.
+pub fn starts_open(protocol: &ProtocolInfo) -> bool {
+    let visible = protocol.params.iter().filter(|param| !param.hidden);
+    visible.count() <= MAX_OPEN_PARAMS || !protocol.unsafe_settings.is_empty()
+}
+
 pub fn params(form: &SettingsForm) -> Html {
-    let lang = form.context.lang;
     html! {
-        <>
-            <h2 class="eyebrow">{ t(lang, key!("settings.cluster")) }</h2>
-            for param in form.protocol.params.iter().filter(|param| !param.hidden) {
-                <div key={param.id}>
-                    if param.id != NODES_PARAM { { field(form, param) } }
-                    { warnings(form, param.id) }
-                </div>
-            }
-        </>
+        for param in form.protocol.params.iter().filter(|param| !param.hidden) {
+            <div key={param.id}>
+                if param.id != NODES_PARAM { { field(form, param) } }
+                { warnings(form, param.id) }
+            </div>
+        }
     }
 }
 

@@ -97,6 +97,17 @@ test("an unsafe register is flagged, and one click finds its stale read", async 
   await expectViolated(page, "linearizable");
 });
 
+test("a broken rule leads to a counterexample that can be played", async ({ page }) => {
+  await openApp(page, EXPLORE);
+  await openSettings(page);
+  await expect(page.getByTestId("find-counterexample")).toHaveCount(0);
+  await page.getByTestId("rule-forget_on_restart").check();
+  await page.getByTestId("find-counterexample").click();
+  await page.getByTestId("search-start").click();
+  await page.getByTestId("search-replay").click();
+  await expectVerdict(page, "violated");
+});
+
 test("a result says which moment it is about", async ({ page }) => {
   await openPaused(page);
   await openModelChecker(page);

@@ -128,9 +128,11 @@ export async function openEditor(page) {
   return page.getByTestId("program");
 }
 
+/** Opens the settings, and unfolds the protocol's parameters. */
 export async function openSettings(page) {
   await openTab(page, "settings");
-  await expect(page.getByTestId("seed")).toBeAttached();
+  const parameters = page.getByTestId("parameters");
+  if ((await parameters.getAttribute("open")) === null) await parameters.locator("summary").click();
 }
 
 /** Opens the tab with the properties and the client history. */
