@@ -7,6 +7,7 @@ use quorate_protocol_api::params::{ParamKind, ParamSpec, ParamValue, YES};
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_run::last_common_position;
 use quorate_session::Pane;
+use quorate_view::stage::cluster_sizes::NODES_PARAM;
 
 use super::App;
 use crate::dialogs::branches::branch_name;
@@ -100,8 +101,13 @@ pub(crate) fn describe_differences(
         };
         for param in protocol.params.iter().filter(differs) {
             let value = format_value(param, lang);
-            if param.id != MODE_PARAM {
-                parts.push(format!("{} {value}", t(lang, param.name)));
+            if let (NODES_PARAM, ParamValue::Number(count)) = (param.id, &param.value) {
+                parts.push(render(&msg!("compare.nodes", count = *count), lang));
+            } else if param.id != MODE_PARAM {
+                parts.push(render(
+                    &msg!("compare.param", name = param.name, value = value),
+                    lang,
+                ));
             } else if protocol.name == other.name {
                 // The mode comes first, as in the protocol picker.
                 parts.insert(0, value);
@@ -151,7 +157,7 @@ mod tests {
         let sets = protocol_info(&scenario).unwrap();
         assert_eq!(
             describe_differences((&sets, &[][..]), (&majority, &[][..]), Lang::En),
-            "Read/write register · Write quorums 1 and 3"
+            "Read/write register · Write quorums: 1 and 3"
         );
     }
 }

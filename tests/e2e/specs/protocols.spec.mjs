@@ -71,8 +71,8 @@ test(
     await expect(second).toBeVisible();
     await openSettings(page);
     await page.getByTestId("param-pre_vote").check();
-    await expectText(second.locator(".side-name"), "PreVote on");
-    await expectText(first.locator(".side-name"), "PreVote off");
+    await expectText(second.locator(".side-name"), "PreVote: on");
+    await expectText(first.locator(".side-name"), "PreVote: off");
     await chooseProtocol(page, "paxos");
     await expectText(second.locator(".side-name"), "Paxos");
 
