@@ -10,15 +10,19 @@ test("simulated results agree with the formula, and the stage follows the slider
   // This text is for screen readers; sighted users read the plot.
   const currentValue = page.getByTestId("experiment-values");
   await expect(currentValue).toContainText("99.1");
-  await page.getByTestId("experiment-start").click();
+  await expect(currentValue).not.toContainText("article");
+  const status = page.locator(".experiments [role=status]");
+  await page.getByTestId("experiment-start").press("Enter");
   await expect(currentValue).toContainText("±");
-  await expect(page.getByTestId("experiment-progress")).toHaveCount(0, { timeout: 180_000 });
+  await expect(status).toBeEmpty();
+  await expect(status).toContainText("Simulated", { timeout: 180_000 });
+  await expect(page.getByTestId("experiment-start")).toBeFocused();
 
   await page.getByText("Show as a table").click();
   const csv = await download(page, () => page.getByTestId("experiment-csv").click());
   const rows = csv.text.trim().split("\n");
   expect(rows).toHaveLength(12);
-  const [, exact, , simulated, error] = rows[3].split(",").map(Number);
+  const [, exact, simulated, error] = rows[3].split(",").map(Number);
   expect(Math.abs(exact - simulated), rows[3]).toBeLessThan(6 * error);
 
   await page.getByTestId("experiment-x").press("ArrowRight");

@@ -20,7 +20,7 @@ impl ExperimentPanel {
         parameter: &Slider,
     ) -> Html {
         let name = t(ctx.props().context.lang, parameter.name);
-        let max = self.experiment().slider_max(index, &self.parameters);
+        let max = self.experiment.slider_max(index, &self.parameters);
         let slider = SliderView {
             id: parameter.id,
             name,
@@ -33,7 +33,7 @@ impl ExperimentPanel {
     /// Renders the slider for the x value, and the values at that point for screen readers.
     pub(super) fn x_slider(&self, ctx: &Context<ExperimentPanel>) -> Html {
         let lang = ctx.props().context.lang;
-        let experiment = self.experiment();
+        let experiment = &self.experiment;
         let range = (experiment.x_values)(&self.parameters);
         let rows = self.plot_data(ctx, DESKTOP_WIDTH).rows();
         let row = rows.into_iter().find(|row| row.x == self.selected_x);
@@ -68,48 +68,35 @@ impl ExperimentPanel {
     pub(super) fn sweep_controls(&self, ctx: &Context<ExperimentPanel>) -> Html {
         let lang = ctx.props().context.lang;
         let link = ctx.link();
-        if self.experiment().simulation.estimate.is_none() {
+        if self.experiment.simulation.estimate.is_none() {
             return html! { <span class="muted">{ t(lang, key!("experiment.not_simulated")) }</span> };
         }
-        if self.job.is_none() {
-            let error = self.error.as_ref().map(|error| {
-                let error = msg!("experiment.failed", reason = error.as_str());
-                html! { <p role="alert" class="invalid">{ render(&error, lang) }</p> }
-            });
-            return html! {
-                <>
-                    { error }
-                    <button type="button" class="primary" data-testid="experiment-start"
-                        hidden={self.runs >= RUNS_PER_POINT} onclick={link.callback(|_| Msg::Start)}>
-                        { t(lang, key!("experiment.begin")) }
-                    </button>
-                </>
-            };
-        }
-        let progress = msg!(
-            "experiment.progress",
-            count = self.runs,
-            total = RUNS_PER_POINT
-        );
-        let pause = if self.paused {
-            key!("search.resume")
+        let is_running = self.job.is_some();
+        let (class, label) = if is_running {
+            ("", key!("search.stop"))
         } else {
-            key!("search.pause")
+            ("primary", key!("experiment.begin"))
         };
+        let result = match &self.error {
+            Some(error) => Some(msg!("experiment.failed", reason = error.as_str())),
+            None if is_running || self.runs == 0 => None,
+            None => Some(msg!("experiment.done", count = self.runs)),
+        };
+        // One button starts and stops, so that it keeps the focus. Only the end is announced.
         html! {
-            <div class="actions" data-testid="experiment-progress">
-                <progress max={RUNS_PER_POINT.to_string()} value={self.runs.to_string()}
-                    aria-label={render(&progress, lang)} />
-                <span role="status">{ render(&progress, lang) }</span>
-                <button type="button" onclick={link.callback(|_| Msg::TogglePause)}>{ t(lang, pause) }</button>
-                <button type="button" onclick={link.callback(|_| Msg::Stop)}>{ t(lang, key!("search.stop")) }</button>
-            </div>
+            <>
+                <button type="button" {class} data-testid="experiment-start"
+                    onclick={link.callback(|_| Msg::ToggleSweep)}>{ t(lang, label) }</button>
+                <progress data-testid="experiment-progress" hidden={!is_running} max={RUNS_PER_POINT.to_string()}
+                    value={self.runs.to_string()} aria-label={t(lang, key!("experiment.begin"))} />
+                <span role="status" class="muted">{ result.map(|result| render(&result, lang)) }</span>
+            </>
         }
     }
 
     /// Renders links to sample runs for the selected x value.
     pub(super) fn sample_run_links(&self, ctx: &Context<ExperimentPanel>) -> Html {
-        let range = (self.experiment().x_values)(&self.parameters);
+        let range = (self.experiment.x_values)(&self.parameters);
         let index = range.iter().position(|x| *x == self.selected_x);
         let summary = index.and_then(|index| self.summaries.get(index));
         let slowest = summary.and_then(|summary| summary.slowest_seed);
@@ -133,7 +120,7 @@ impl ExperimentPanel {
     pub(super) fn download_buttons(&self, ctx: &Context<ExperimentPanel>) -> Html {
         let lang = ctx.props().context.lang;
         let plot = self.plot_data(ctx, DESKTOP_WIDTH);
-        let name = |extension| format!("quorate-{}.{extension}", self.experiment().id);
+        let name = |extension| format!("quorate-{}.{extension}", self.experiment.id);
         let picture = svg::to_svg(&plot.picture(), Theme::Light);
         let save_picture = save(name("svg"), "image/svg+xml", picture);
         let save_table = save(name("csv"), "text/csv", plot.csv());

@@ -17,7 +17,7 @@ use quorate_core::key;
 use quorate_render::export::svg;
 use quorate_render::picture::Theme;
 use quorate_render::plot::{DESKTOP_WIDTH, ExperimentPlot, PHONE_WIDTH};
-use quorate_run::sweep::experiment::{Experiment, MonteCarlo};
+use quorate_run::sweep::experiment::{Accuracy, Experiment, MonteCarlo};
 use quorate_run::sweep::{Sweep, SweepSummary};
 use quorate_session::jobs::{Job, JobError, JobOutput, JobResult};
 use quorate_session::{Intent, Panel};
@@ -74,7 +74,7 @@ pub(crate) struct ExperimentPanelProps {
     pub context: AppContext,
     /// The index of the experiment to start with.
     pub initial_experiment: usize,
-    /// The point to start at, in place of the defaults.
+    /// The point that the guide to an article has chosen, in place of the defaults.
     pub start: Option<ExperimentStart>,
     pub theme: Theme,
     pub workers: WorkerPool,
@@ -89,15 +89,14 @@ pub(crate) enum Msg {
     PointerMoved(i32),
     /// Opens the run with this seed on the stage.
     OpenRun(u64),
-    Start,
-    TogglePause,
-    Stop,
+    /// Starts a sweep, or stops the one that is running.
+    ToggleSweep,
     SliceEnded(Box<JobResult>),
 }
 
 pub(crate) struct ExperimentPanel {
-    /// The index of the current experiment.
-    experiment: usize,
+    /// It has the curves that articles claim only if it was opened from the guide to one.
+    experiment: Experiment,
     /// The value of each of the experiment's parameters.
     parameters: Vec<u32>,
     selected_x: u32,
@@ -105,9 +104,8 @@ pub(crate) struct ExperimentPanel {
     summaries: Vec<SweepSummary>,
     /// The number of simulation runs completed so far for each x value.
     runs: u32,
-    /// Present while a sweep is running or paused.
+    /// Present while a sweep is running.
     job: Option<JobHandle>,
-    paused: bool,
     error: Option<String>,
     /// The element that contains the plot.
     figure: NodeRef,
@@ -121,6 +119,7 @@ impl Component for ExperimentPanel {
         let mut panel = ExperimentPanel::new(ctx.props().initial_experiment);
         if let Some(start) = &ctx.props().start {
             (panel.parameters, panel.selected_x) = (start.slider_values.clone(), start.x);
+            panel.experiment.curves = EXPERIMENTS[start.index].curves;
         }
         panel
     }
@@ -134,10 +133,10 @@ impl Component for ExperimentPanel {
             Msg::SetParameter(parameter, value) => {
                 self.parameters[parameter] = value;
                 for index in 0..self.parameters.len() {
-                    let max = self.experiment().slider_max(index, &self.parameters);
+                    let max = self.experiment.slider_max(index, &self.parameters);
                     self.parameters[index] = self.parameters[index].min(max);
                 }
-                let range = (self.experiment().x_values)(&self.parameters);
+                let range = (self.experiment.x_values)(&self.parameters);
                 self.selected_x = self.selected_x.min(range[range.len() - 1]);
                 (self.summaries, self.runs, self.error) = (Vec::new(), 0, None);
                 // Restart a running sweep with the new parameters.
@@ -163,12 +162,8 @@ impl Component for ExperimentPanel {
                 }
                 return false;
             }
-            Msg::Start => self.start_sweep(ctx),
-            Msg::TogglePause => {
-                self.paused = !self.paused;
-                self.resume_unless_paused();
-            }
-            Msg::Stop => self.job = None,
+            Msg::ToggleSweep if self.job.is_some() => self.job = None,
+            Msg::ToggleSweep => self.start_sweep(ctx),
             Msg::SliceEnded(result) => self.on_slice_ended(*result),
         }
         true
@@ -179,13 +174,13 @@ impl Component for ExperimentPanel {
         let theme = ctx.props().theme;
         let picture = svg::to_svg(&self.plot_data(ctx, plot_width()).picture(), theme);
         let link = ctx.link();
-        let sliders = self.experiment().sliders.iter().enumerate();
+        let sliders = self.experiment.sliders.iter().enumerate();
         html! {
             <div class="experiments">
                 <select data-testid="experiment-picker" aria-label={t(lang, key!("experiment.title"))}
                     onchange={link.callback(|event: Event| Msg::SelectExperiment(selected_index(&event)))}>
-                    { for EXPERIMENTS.iter().enumerate().map(|(index, experiment)| html! {
-                        <option key={experiment.id} selected={index == self.experiment}>
+                    { for EXPERIMENTS.iter().map(|experiment| html! {
+                        <option key={experiment.id} selected={experiment.id == self.experiment.id}>
                             { t(lang, experiment.question) }
                         </option>
                     }) }
@@ -224,26 +219,26 @@ fn plot_width() -> f64 {
 impl ExperimentPanel {
     fn new(index: usize) -> ExperimentPanel {
         let start = ExperimentStart::default_of(index.min(EXPERIMENTS.len() - 1));
+        let curves = EXPERIMENTS[start.index].curves;
+        let unclaimed = curves.partition_point(|curve| curve.accuracy != Accuracy::Claimed);
         ExperimentPanel {
-            experiment: start.index,
+            experiment: Experiment {
+                curves: &curves[..unclaimed],
+                ..EXPERIMENTS[start.index]
+            },
             selected_x: start.x,
             parameters: start.slider_values,
             summaries: Vec::new(),
             runs: 0,
             job: None,
-            paused: false,
             error: None,
             figure: NodeRef::default(),
         }
     }
 
-    fn experiment(&self) -> &'static Experiment {
-        &EXPERIMENTS[self.experiment]
-    }
-
     fn plot_data(&self, ctx: &Context<ExperimentPanel>, width: f64) -> ExperimentPlot<'_> {
         ExperimentPlot {
-            experiment: self.experiment(),
+            experiment: &self.experiment,
             slider_values: &self.parameters,
             summaries: &self.summaries,
             selected_x: self.selected_x,
@@ -253,12 +248,12 @@ impl ExperimentPanel {
     }
 
     fn sweep(&self, x: u32) -> Sweep {
-        (self.experiment().simulation.sweep)(&self.parameters, x)
+        (self.experiment.simulation.sweep)(&self.parameters, x)
     }
 
     fn start_sweep(&mut self, ctx: &Context<ExperimentPanel>) {
-        (self.summaries, self.runs, self.paused, self.error) = (Vec::new(), 0, false, None);
-        let x_values = (self.experiment().x_values)(&self.parameters).into_iter();
+        (self.summaries, self.runs, self.error) = (Vec::new(), 0, None);
+        let x_values = (self.experiment.x_values)(&self.parameters).into_iter();
         let sweeps = x_values.map(|x| self.sweep(x).encode()).collect();
         let job = Box::new(Job::Sweep(sweeps, RUNS_PER_POINT));
         let on_result = ctx
@@ -274,16 +269,10 @@ impl ExperimentPanel {
                 if report.is_done {
                     self.job = None;
                 }
-                self.resume_unless_paused();
+                self.job.iter().for_each(JobHandle::resume);
             }
             Ok(_) => unreachable!("the panel starts only sweeps"),
             Err(JobError { cause, .. }) => (self.job, self.error) = (None, Some(cause)),
-        }
-    }
-
-    fn resume_unless_paused(&self) {
-        if let Some(job) = self.job.as_ref().filter(|_| !self.paused) {
-            job.resume();
         }
     }
 }

@@ -21,7 +21,7 @@ pub struct Experiment {
     pub x_values: fn(&[u32]) -> Vec<u32>,
     /// The x value that is selected at first. A number of nodes is that of the default sandbox.
     pub initial_x: u32,
-    /// The formulas to plot. The first must be exact.
+    /// The formulas to plot. The first must be exact, and claimed ones come last.
     pub curves: &'static [Curve],
     pub simulation: MonteCarlo,
 }
@@ -75,6 +75,7 @@ pub struct Curve {
 }
 
 /// How an experiment measures its quantity by simulation.
+#[derive(Clone, Copy)]
 pub struct MonteCarlo {
     /// Builds the batch of runs, one per seed, for the given slider values and x.
     pub sweep: fn(&[u32], u32) -> Sweep,
