@@ -6,7 +6,6 @@ use crate::experiments::state::{ExperimentIntent, ExperimentStart};
 use crate::extension::Controller;
 use crate::landing::state::{OpenPage, Page};
 use crate::lesson::state::LearnIntent;
-use crate::library::state::LibraryIntent;
 
 /// Opens one of a row's runs.
 #[derive(Clone, PartialEq, Debug)]
@@ -48,7 +47,7 @@ impl Controller<'_> {
         match run.destination {
             Destination::Scenario(scenario) => self.player.open_preset(scenario.id),
             Destination::LessonStep(step) => self.on_learn(LearnIntent::GoTo(step)),
-            Destination::System(system) => self.on_library(LibraryIntent::OpenSystem(system)),
+            Destination::System(system) => self.open_system(system),
             Destination::Experiment {
                 index,
                 slider_values,

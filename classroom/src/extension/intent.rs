@@ -120,7 +120,7 @@ impl Controller<'_> {
             ClassroomIntent::Intersection(intent) => self.on_intersection(intent),
             ClassroomIntent::Learn(intent) => self.on_learn(intent),
             ClassroomIntent::Lecture(intent) => self.on_lecture(intent)?,
-            ClassroomIntent::Library(intent) => self.on_library(intent),
+            ClassroomIntent::Library(intent) => return self.on_library(intent),
             ClassroomIntent::Page(page) => self.open_page(page),
             ClassroomIntent::Practice(intent) => self.on_practice(intent)?,
             ClassroomIntent::Program(intent) => self.on_program(intent),

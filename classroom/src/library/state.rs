@@ -1,7 +1,8 @@
 //! Opens the search, and the runs of real systems.
 
-use quorate_session::Document;
+use quorate_core::localized::LocalizedMsg;
 use quorate_session::files::OpenedScenario;
+use quorate_session::{Document, Intent, View};
 use quorate_sim::scenario::file::ScenarioFile;
 
 use crate::activity::{Activity, RunState};
@@ -10,17 +11,30 @@ use crate::landing::state::{OpenPage, Page};
 use crate::lesson::state::position::CoursePosition;
 use crate::systems::{DemoRef, RealSystem};
 
-#[derive(Clone, Copy, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub enum LibraryIntent {
     Open,
     Close,
     /// Opens the run that shows a real system or a use case.
     OpenSystem(&'static RealSystem),
+    /// Opens a tool that needs a run on screen, and that a lesson does not have.
+    OpenOnRun(Box<Intent>),
 }
 
 impl Controller<'_> {
-    pub(crate) fn on_library(&mut self, intent: LibraryIntent) {
+    /// Returns the player's intent that the command stands for, if there is one.
+    pub(crate) fn on_library(
+        &mut self,
+        intent: LibraryIntent,
+    ) -> Result<Option<Intent>, LocalizedMsg> {
         match intent {
+            LibraryIntent::OpenOnRun(intent) => {
+                if self.player.view() == View::Guided {
+                    self.explore()?;
+                }
+                self.close_navigation();
+                return self.intercept(*intent);
+            }
             LibraryIntent::Open => self.player.modal = dialogs::LIBRARY,
             LibraryIntent::Close => self.player.modal.close(dialogs::LIBRARY),
             LibraryIntent::OpenSystem(system) => {
@@ -31,6 +45,7 @@ impl Controller<'_> {
                 });
             }
         }
+        Ok(None)
     }
 
     /// Loads a captioned run, which concludes where its expectations end.
@@ -45,7 +60,7 @@ impl Controller<'_> {
         }
     }
 
-    fn open_system(&mut self, system: &RealSystem) {
+    pub(crate) fn open_system(&mut self, system: &RealSystem) {
         if let Some(file) = system.presentation_file() {
             self.open_tour(file, self.new_state(Activity::Sandbox));
             self.player.active_run.play();

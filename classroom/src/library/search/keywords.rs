@@ -5,7 +5,9 @@ use quorate_core::key;
 use quorate_render::export::options::ExportKind;
 use quorate_session::active_run::sandbox;
 use quorate_session::files::FilesIntent;
-use quorate_session::{Intent, Tool};
+use quorate_session::share::ShareTab;
+use quorate_session::{Intent, Panel, Tool, View};
+use quorate_sim::action::Action;
 
 use crate::editor::state::ProgramIntent;
 use crate::experiments::state::ExperimentIntent;
@@ -14,6 +16,7 @@ use crate::homework::state::grading::GradingIntent;
 use crate::homework::state::progress::ProgressIntent;
 use crate::landing::state::Page;
 use crate::lecture::state::store::LectureIntent;
+use crate::library::state::LibraryIntent;
 use crate::overlap::state::IntersectionIntent;
 use crate::practice::PracticeTopic;
 use crate::practice::state::PracticeIntent;
@@ -29,6 +32,7 @@ pub struct Feature {
 }
 
 pub(super) fn features() -> Vec<Feature> {
+    let on_run = |intent| Intent::from(LibraryIntent::OpenOnRun(Box::new(intent)));
     vec![
         Feature {
             id: "sandbox",
@@ -126,6 +130,72 @@ pub(super) fn features() -> Vec<Feature> {
             name: key!("lecture.create"),
             keywords: "slides presentation 幻灯片 讲稿",
             intent: Intent::from(LectureIntent::Open(true)),
+        },
+        Feature {
+            id: "legend",
+            name: key!("legend.open"),
+            keywords: "marks symbols colors 标记 符号 颜色",
+            intent: Intent::OpenTool(Tool::Legend),
+        },
+        Feature {
+            id: "help",
+            name: key!("help.title"),
+            keywords: "keyboard keys screen reader 键盘 读屏",
+            intent: Intent::OpenTool(Tool::Help),
+        },
+        Feature {
+            id: "share",
+            name: key!("share.title"),
+            keywords: "QR code embed iframe 二维码 嵌入",
+            intent: Intent::OpenTool(Tool::Share(ShareTab::Link)),
+        },
+        Feature {
+            id: "files",
+            name: key!("header.files_hint"),
+            keywords: "GIF SVG PNG animation image 动画 图片",
+            intent: Intent::OpenTool(Tool::Share(ShareTab::Files)),
+        },
+        Feature {
+            id: "branches",
+            name: key!("branches.title"),
+            keywords: "",
+            intent: Intent::OpenTool(Tool::Branches),
+        },
+        Feature {
+            id: "present",
+            name: key!("bar.present"),
+            keywords: "full screen 全屏",
+            intent: Intent::View(View::Present),
+        },
+        Feature {
+            id: "manual",
+            name: key!("manual.switch"),
+            keywords: "by hand 手动",
+            intent: on_run(Intent::ApplyAction(Action::Manual(true))),
+        },
+        Feature {
+            id: "compare",
+            name: key!("settings.compare"),
+            keywords: "comparison side by side",
+            intent: on_run(Intent::OpenTool(Tool::Compare)),
+        },
+        Feature {
+            id: "rules",
+            name: key!("settings.rules"),
+            keywords: "settings parameters 设置 参数",
+            intent: on_run(Intent::Panel(Some(Panel::Settings))),
+        },
+        Feature {
+            id: "check",
+            name: key!("properties.title"),
+            keywords: "check properties 检查",
+            intent: on_run(Intent::Panel(Some(Panel::Check))),
+        },
+        Feature {
+            id: "sequence",
+            name: key!("lecture.panel.sequence"),
+            keywords: "details 详情",
+            intent: on_run(Intent::Panel(Some(Panel::Sequence))),
         },
     ]
 }

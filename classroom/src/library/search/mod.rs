@@ -41,7 +41,8 @@ pub enum Entry<'a> {
 }
 
 /// Returns the entries that match `query`, best first. Equal matches are in the order of [`Entry`]'s
-/// variants. An empty query finds nothing.
+/// variants. The rows of the articles come last, since they are claims that may be false. An empty query finds
+/// nothing.
 pub fn search<'a>(presets: &'a Presets, query: &str) -> Vec<Entry<'a>> {
     let lessons: String = lesson::all().iter().map(Lesson::search_text).collect();
     let query = Query::new(query, &lessons);
@@ -79,6 +80,7 @@ pub fn search<'a>(presets: &'a Presets, query: &str) -> Vec<Entry<'a>> {
                 .map(|(index, task)| Entry::Task(index, task)),
         );
     let mut found = query.select(entries, Entry::searchable_text);
+    found.sort_by_key(|entry| entry.claim().is_some());
     for entry in &mut found {
         if let Entry::Lesson(index, lesson) = entry {
             index.step = matching_step(lesson, &query);

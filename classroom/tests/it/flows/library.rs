@@ -67,8 +67,8 @@ fn terms_of_the_articles_find_their_subject_first() {
     expect![[r#"
         load balancing: lesson-load-and-sharding
         负载均衡: lesson-load-and-sharding
-        consistent hashing: row-data-partitioning
-        一致性哈希: row-data-partitioning
+        consistent hashing: system-use-groups
+        一致性哈希: system-use-groups
         flowchart: feature-flow
         流程图: feature-flow
         article 3: article-3
@@ -76,15 +76,67 @@ fn terms_of_the_articles_find_their_subject_first() {
         t+1: preset-vote-two-of-five-crashed
         2t+1: preset-vote-five-of-five
         coordinator: lesson-coordinator-failure
-        协调器: row-coordinator-flowchart
+        协调器: feature-flow
         sharding: lesson-load-and-sharding
-        数据分区: row-data-partitioning
+        数据分区: system-use-groups
         network partition: lesson-partitions
         网络分区: lesson-partitions
         Figure 8: lesson-figure-8
         图 8: lesson-figure-8
     "#]]
     .assert_eq(&results.concat());
+}
+
+#[test]
+fn tools_are_the_first_result_for_their_names() {
+    let user = open_with_query(&[]);
+    let cases: [(&str, &[&str]); 9] = [
+        ("legend", &["legend", "图例"]),
+        ("manual", &["manual mode", "手动模式"]),
+        ("help", &["shortcuts", "快捷键"]),
+        ("share", &["share", "embed", "QR code", "分享", "二维码"]),
+        ("files", &["GIF"]),
+        ("branches", &["branches", "分支"]),
+        ("present", &["present", "full screen", "放映"]),
+        ("compare", &["compare", "对比"]),
+        ("rules", &["break a rule", "settings", "打破规则"]),
+    ];
+    let mut misses = Vec::new();
+    for (tool, queries) in cases {
+        for query in queries {
+            let first = found(&user, query).into_iter().next();
+            if first != Some(format!("feature-{tool}")) {
+                misses.push(format!("{query} finds {first:?}"));
+            }
+        }
+    }
+    assert!(misses.is_empty(), "{misses:#?}");
+}
+
+#[test]
+fn tool_opens_on_a_run_from_a_lesson_or_a_page() {
+    for start in [("lesson", "partitions"), ("view", "explore")] {
+        let mut user = open_with_query(&[start]);
+        user.dispatch(Page::Teach.into());
+        user.dispatch(LibraryIntent::Open.into());
+        let intent = search(user.session.presets(), "manual mode")[0].intent();
+        user.dispatch(intent);
+        let session = &user.session;
+        assert!(session.active_run().run().is_manual(), "{start:?}");
+        assert!(session.classroom().page.is_none() && *session.modal() == Modal::None);
+        assert_eq!(session.view(), View::Explore);
+    }
+}
+
+#[test]
+fn claims_of_the_articles_come_last() {
+    let user = open_with_query(&[]);
+    for query in ["majority", "coordinator", "协调器", "byzantine"] {
+        let entries = search(user.session.presets(), query);
+        let are_claims: Vec<bool> = entries.iter().map(|it| it.claim().is_some()).collect();
+        assert!(are_claims.is_sorted(), "{query}");
+        assert!(are_claims.contains(&true) && !are_claims[0], "{query}");
+    }
 }
 
 #[test]
@@ -96,7 +148,8 @@ fn claims_of_the_articles_are_found_with_their_verdicts() {
         ("拜占庭 容错", Lang::Zh),
     ] {
         lines += &format!("> {query}\n");
-        for entry in search(user.session.presets(), query).iter().take(3) {
+        let entries = search(user.session.presets(), query);
+        for entry in entries.iter().filter(|it| it.claim().is_some()).take(1) {
             lines += &format!("{} | {}\n", entry.title(lang), entry.kind(lang));
             if let Some(row) = entry.claim() {
                 let verdict = t(lang, row.verdict.label());
@@ -109,13 +162,9 @@ fn claims_of_the_articles_are_found_with_their_verdicts() {
         > byzantine 2f+1 stale read
         The quorum algorithm tolerates Byzantine faults. | Article 4
           [Partly holds] A simple majority tolerates crashes, not lies: one Byzantine node among three can make the other two disagree. It takes more nodes and larger quorums.
-        PBFT | Real system
-        Byzantine faults and PBFT | Lesson 26, step 4
         > 拜占庭 容错
         Quorum 算法能容忍拜占庭故障。 | 文章 4
           [部分成立] 普通的多数派能容忍宕机，不能容忍说谎：三个节点中有一个拜占庭节点，就足以让另外两个不一致。要容忍它，需要更多节点和更大的法定人数。
-        PBFT | 真实系统
-        3f + 1 个副本的三阶段协议 | PBFT
     "#]].assert_eq(&lines);
 }
 
@@ -293,7 +342,7 @@ fn everyday_questions_have_an_answer_among_the_first_three_results() {
         ("为什么节点数要是奇数", "lesson-even-cluster-sizes"),
         ("网络断了还能写吗", "lesson-partitions"),
         ("怎么选出领导者", "preset-raft-election"),
-        ("有节点撒谎怎么办", "row-byzantine-two-of-five"),
+        ("有节点撒谎怎么办", "preset-pbft-equivocation"),
         ("Redis 会丢数据吗", "lesson-async-replication"),
         ("分布式锁过期了会怎样", "system-use-lock"),
         (
@@ -308,7 +357,7 @@ fn everyday_questions_have_an_answer_among_the_first_three_results() {
         ),
         (
             "how do I add a node to the cluster",
-            "row-easy-to-add-nodes",
+            "lesson-changing-quorums",
         ),
     ];
     let mut misses = Vec::new();

@@ -173,7 +173,7 @@ impl Generator<'_> {
             3 => Slide(self.slide_intent(session)),
             9 => Learn(self.learn_intent(session)),
             14 => Lecture(self.lecture_intent(session)),
-            4 => Library(any_variant!(self, LibraryIntent { 1 => Open, 2 => Close, 1 => OpenSystem(self.pick(&SYSTEMS)), })),
+            4 => Library(any_variant!(self, LibraryIntent { 1 => Open, 2 => Close, 1 => OpenSystem(self.pick(&SYSTEMS)), 1 => OpenOnRun(Box::new(Intent::OpenTool(quorate_session::Tool::Compare))), })),
             3 => Page((*self.pick(&Page::all().collect::<Vec<_>>())).into()),
             6 => Practice(self.practice_intent(session)),
             5 => Program(any_variant!(self, ProgramIntent {
