@@ -43,7 +43,8 @@ test("a dropped folder gives the same CSV as the command line", async ({ page, s
   await openApp(page, EXPLORE);
   await dropFolder(page, folder);
   await expectText(page.getByTestId("grading-summary"), "1 of 2 submissions solved. 2 files were not graded.");
-  expect(await downloadCsv(page)).toBe(gradeNatively("--format", "csv", "--page", server.url, folder));
+  const seed = await page.getByTestId("grading-seed").inputValue();
+  expect(await downloadCsv(page)).toBe(gradeNatively("--seed", seed, "--format", "csv", "--page", server.url, folder));
 
   const [replay] = await Promise.all([
     page.context().waitForEvent("page"),

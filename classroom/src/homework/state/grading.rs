@@ -27,7 +27,7 @@ pub enum GradingIntent {
     Read(Result<Rc<[SubmittedFile]>, LocalizedMsg>),
     /// Grades the task with this index in [`ClassGrading::tasks`], or with `None` whichever each file names.
     SelectTask(Option<usize>),
-    /// Sets the text of the seed field. A blank field stands for the default seed.
+    /// Sets the text of the seed field. A blank field gets a new random seed.
     SetSeed(String),
     Cancel,
     /// Grades the submissions that have no result, after canceling or after a worker has failed.
@@ -105,10 +105,7 @@ impl ClassGrading {
 
     /// Returns the first seed, or `None` if the text of the seed field is invalid.
     pub fn seed(&self) -> Option<u64> {
-        match self.seed_text.trim() {
-            "" => Some(task::DEFAULT_SEED),
-            text => text.parse().ok(),
-        }
+        self.seed_text.trim().parse().ok()
     }
 
     pub fn status(&self) -> GradingStatus {

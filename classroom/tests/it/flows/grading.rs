@@ -10,7 +10,7 @@ use quorate_session::jobs::{Job, JobError, JobOutput};
 use quorate_session::{BrowserEffect, Intent};
 use quorate_test_support::task_solution;
 
-use super::user::{PAGE, TestUser, decode_gbk, open_with_query};
+use super::user::{Launch, PAGE, TestUser, decode_gbk, launch, open_with_query};
 
 const DOWNLOAD: GradingIntent = GradingIntent::Download(GradeTable::Submissions);
 
@@ -52,6 +52,11 @@ fn csv_without_session(seed: u64) -> String {
         page_url: PAGE,
     };
     gradebook.to_csv(gradebook.table(&format), format.lang)
+}
+
+fn seed(user: &TestUser) -> u64 {
+    let seed = user.session.classroom().grading.seed();
+    seed.expect("the seed is valid")
 }
 
 fn ungraded_count(user: &TestUser) -> usize {
@@ -108,8 +113,38 @@ fn canceled_and_failed_submissions_can_be_graded_later() {
     assert_eq!(show, Intent::from(GradingIntent::Open));
     assert_eq!(
         user.download(DOWNLOAD.into()).1,
-        csv_without_session(task::DEFAULT_SEED)
+        csv_without_session(seed(&user))
     );
+}
+
+#[test]
+fn seed_is_not_that_of_the_students_and_is_remembered() {
+    let first_visit = launch();
+    let storage = first_visit.storage.clone();
+    let next_visit = || {
+        let storage = storage.clone();
+        let mut user = Launch {
+            storage,
+            ..launch()
+        }
+        .open();
+        // The clock would give another seed by now.
+        user.wait_ms(100.0);
+        user.dispatch(GradingIntent::Open.into());
+        user
+    };
+    let mut user = first_visit.open();
+    user.dispatch(GradingIntent::Read(Ok(class_files().into())).into());
+    let drawn = seed(&user);
+    assert!(drawn > task::DEFAULT_SEED + 2);
+    assert_eq!(seed(&next_visit()), drawn);
+
+    for text in ["2718", "not a number"] {
+        user.dispatch(GradingIntent::SetSeed(text.into()).into());
+        assert_eq!(seed(&next_visit()), 2718);
+    }
+    user.dispatch(GradingIntent::SetSeed(" ".into()).into());
+    assert!(![task::DEFAULT_SEED, 2718].contains(&seed(&user)));
 }
 
 #[test]

@@ -11,8 +11,16 @@ use crate::extension::jobs::JobResult;
 use crate::extension::{Controller, dialogs};
 use crate::homework::state::grading::{GradingIntent, GradingStatus};
 
+/// Key of the lecturer's seed, which gives the same grades in a later visit.
+const SEED_KEY: &str = "quorate-grading-seed";
+/// The lowest seed that is drawn. It is far from those of the students' own checks.
+const MIN_RANDOM_SEED: u32 = 1_000;
+
 impl Controller<'_> {
     pub(crate) fn on_grading(&mut self, intent: GradingIntent) {
+        if self.classroom.grading.seed_text().is_empty() {
+            self.set_grading_seed(self.player.storage.get(SEED_KEY).unwrap_or_default());
+        }
         match intent {
             GradingIntent::Open => self.player.open_file_dialog(dialogs::GRADING),
             GradingIntent::Close => self.player.modal.close(dialogs::GRADING),
@@ -36,7 +44,7 @@ impl Controller<'_> {
                 self.restart_grading();
             }
             GradingIntent::SetSeed(text) => {
-                self.classroom.grading.set_seed(text);
+                self.set_grading_seed(text);
                 self.restart_grading();
             }
             GradingIntent::Cancel => self.classroom.grading.cancel(&mut self.player.effects),
@@ -54,6 +62,17 @@ impl Controller<'_> {
                 let save = self.classroom.grading.export(table, &format);
                 self.player.effects.extend(save);
             }
+        }
+    }
+
+    /// Sets the text of the seed field, or draws a seed if it is blank. A valid seed is remembered.
+    fn set_grading_seed(&mut self, mut text: String) {
+        if text.trim().is_empty() {
+            text = (MIN_RANDOM_SEED + self.new_practice_seed()).to_string();
+        }
+        self.classroom.grading.set_seed(text);
+        if let Some(seed) = self.classroom.grading.seed() {
+            self.player.storage.set(SEED_KEY, &seed.to_string());
         }
     }
 

@@ -103,7 +103,6 @@ fn Settings(props: &SettingsProps) -> Html {
             </Button>
             <label class="form-field" title={context.t(key!("grading.seed_hint"))}>{ context.t(key!("grading.seed")) }
                 <input type="text" inputmode="numeric" data-testid="grading-seed"
-                    placeholder={context.t(key!("grading.default_seed"))}
                     aria-invalid={(!props.is_seed_valid).then_some("true")} value={props.seed.clone()}
                     onchange={on_seed} />
             </label>
