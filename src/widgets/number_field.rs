@@ -3,8 +3,8 @@
 
 use std::cell::Cell;
 
-use quorate_core::i18n::{render, t};
-use quorate_core::{key, msg};
+use quorate_core::i18n::render;
+use quorate_core::msg;
 use yew::prelude::*;
 
 use super::field_value;
@@ -142,7 +142,8 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
         <div class={classes!("param", error_text.is_some().then_some("invalid"))} title={&props.hint}>
             <label for={&props.id}>{ &props.label }</label>
             <span class="stepper">
-                <button type="button" tabindex="-1" aria-label={t(lang, key!("field.less"))}
+                <button type="button" tabindex="-1"
+                    aria-label={render(&msg!("field.less", field = &*props.label), lang)}
                     aria-disabled={(props.value <= min && !is_rounded).then_some("true")}
                     onclick={step.reform(|_: MouseEvent| Direction::Down)}>
                     { "−" }
@@ -155,7 +156,8 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
                 <span class="unit" hidden={props.unit.is_none()}>
                     { props.unit.clone().unwrap_or_default() }
                 </span>
-                <button type="button" tabindex="-1" aria-label={t(lang, key!("field.more"))}
+                <button type="button" tabindex="-1"
+                    aria-label={render(&msg!("field.more", field = &*props.label), lang)}
                     aria-disabled={(props.value >= max).then_some("true")}
                     onclick={step.reform(|_: MouseEvent| Direction::Up)}>
                     { "+" }

@@ -46,15 +46,22 @@ impl SlideForm {
         let lang = self.context.lang;
         html! {
             <>
-                <div class="slide-choices">
-                    { self.position_field() }{ self.panel_field() }{ self.picture_field() }
+                <div class="slide-overview">
+                    <SlidePicture slide={self.pictured_slide()} />
+                    <div class="slide-choices">
+                        { self.position_field() }{ self.panel_field() }{ self.picture_field() }
+                        { self.context.button(
+                            "slide-present",
+                            "",
+                            key!("lecture.from_here"),
+                            Intent::from(LectureIntent::Present(self.index)),
+                        ) }
+                    </div>
                 </div>
                 { self.heading_field() }
                 { match &self.slide.content {
-                    SlideContent::Text(lines) => html! { <>{ self.line_fields(lines) }{ self.picture_preview() }</> },
-                    SlideContent::Custom(step) => html! {
-                        <>{ self.custom_step_fields(step) }{ self.caption_fields() }</>
-                    },
+                    SlideContent::Text(lines) => self.line_fields(lines),
+                    SlideContent::Custom(step) => self.custom_step_fields(step),
                     SlideContent::BuiltIn(step_index) => html! {
                         <>
                             <p>
@@ -67,17 +74,15 @@ impl SlideForm {
                 } }
                 { self.text_area("slide-notes", key!("lecture.notes"), &notes, Slide::set_notes) }
                 { self.text_area("slide-if-asked", key!("lecture.if_asked"), &if_asked, Slide::set_if_asked) }
-                <div class="slide-timing">
-                    { self.time_fields() }
-                    <NumberField id="slide-minutes" label={self.context.t(key!("lecture.minutes"))} min={0}
-                        max={MAX_SLIDE_MINUTES} value={self.slide.minutes.unwrap_or(0)} on_change={minutes} />
-                </div>
-                { self.context.button(
-                    "slide-present",
-                    "",
-                    key!("lecture.from_here"),
-                    Intent::from(LectureIntent::Present(self.index)),
-                ) }
+                <details class="collapsible" data-testid="slide-timing">
+                    <summary>{ self.context.t(key!("lecture.timing")) }</summary>
+                    if let SlideContent::Custom(_) = self.slide.content { { self.caption_fields() } }
+                    <div class="slide-timing">
+                        { self.time_fields() }{ self.frame_time_field() }
+                        <NumberField id="slide-minutes" label={self.context.t(key!("lecture.minutes"))} min={0}
+                            max={MAX_SLIDE_MINUTES} value={self.slide.minutes.unwrap_or(0)} on_change={minutes} />
+                    </div>
+                </details>
             </>
         }
     }
@@ -152,21 +157,29 @@ impl SlideForm {
         ))
     }
 
-    /// Renders a text slide's picture and, for a frame, the field for its time.
-    fn picture_preview(&self) -> Html {
+    /// Returns the slide or, if it has a run, a slide whose picture is the end of that run.
+    fn pictured_slide(&self) -> Slide {
+        match Frame::at_end_of(&self.slide) {
+            Some(frame) => Slide {
+                frame: Some(frame),
+                ..Slide::new(SlideContent::Text(Vec::new()))
+            },
+            None => self.slide.clone(),
+        }
+    }
+
+    /// Renders the field for the moment of the frame beside a text slide.
+    fn frame_time_field(&self) -> Html {
         let on_time = self.edit_slide(|slide, time_ms| {
             if let Some(frame) = &mut slide.frame {
                 frame.at = from_millis(time_ms);
             }
         });
         html! {
-            <>
-                if let Some(frame) = &self.slide.frame {
-                    <NumberField id="slide-frame-time" label={self.context.t(key!("lecture.stop_at"))} unit="ms" min={0}
-                        max={MAX_TIME_MS} step={50} value={to_millis(frame.at)} on_change={on_time} />
-                }
-                <SlidePicture slide={self.slide.clone()} />
-            </>
+            if let Some(frame) = &self.slide.frame {
+                <NumberField id="slide-frame-time" label={self.context.t(key!("lecture.frame_at"))} unit="ms" min={0}
+                    max={MAX_TIME_MS} step={50} value={to_millis(frame.at)} on_change={on_time} />
+            }
         }
     }
 
@@ -318,19 +331,20 @@ impl SlideForm {
             });
             let on_remove =
                 self.edit_slide(move |slide, _: MouseEvent| drop(slide.captions.remove(index)));
+            let n = index as u32 + 1;
+            let remove = render(&msg!("lecture.remove_stop", n = n), lang);
             let text = with_fallback(lang, &caption.en, &caption.zh).0.to_owned();
             html! {
                 <li key={format!("{} {text}", caption.at.0)}>
                     <NumberField id={format!("slide-caption-{}-time", index + 1)}
-                        label={self.context.t(key!("lecture.stop_at"))} unit="ms" min={0} max={MAX_TIME_MS} step={50}
-                        value={to_millis(caption.at)} on_change={on_time} />
+                        label={render(&msg!("lecture.stop_at", n = n), lang)} unit="ms" min={0} max={MAX_TIME_MS}
+                        step={50} value={to_millis(caption.at)} on_change={on_time} />
                     <textarea rows="2" data-testid={format!("slide-caption-{}", index + 1)}
-                        aria-label={self.context.t(key!("lecture.stop_caption"))} maxlength={MAX_CARD_LEN.to_string()}
-                        value={text} onchange={on_text} />
+                        aria-label={render(&msg!("lecture.stop_caption", n = n), lang)}
+                        maxlength={MAX_CARD_LEN.to_string()} value={text} onchange={on_text} />
                     <button type="button" class="quiet square"
                         data-testid={format!("slide-caption-{}-remove", index + 1)}
-                        aria-label={self.context.t(key!("lecture.remove_stop"))}
-                        title={self.context.t(key!("lecture.remove_stop"))} onclick={on_remove}>
+                        aria-label={remove.clone()} title={remove} onclick={on_remove}>
                         { outline_icon(Icon::Close) }
                     </button>
                 </li>
