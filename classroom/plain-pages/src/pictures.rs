@@ -140,6 +140,7 @@ pub(crate) fn overlap(lang: Lang) -> Picture {
             5
         ],
         grid_columns: None,
+        has_zones: false,
         groups: [
             group([0, 1, 2], msg!("intersection.first")),
             group([2, 3, 4], msg!("intersection.second")),

@@ -13,6 +13,8 @@ use quorate_protocol_api::quorum::{Quorum, QuorumSets};
 #[derive(Clone)]
 pub(super) struct FieldQuorums {
     quorum: Quorum,
+    /// The system in which node 1 has several votes, if the text may describe one.
+    weighted: Option<Quorum>,
     /// The highest node that the field names.
     pub nodes: u8,
 }
@@ -25,6 +27,7 @@ impl FieldQuorums {
             }
             Some((size, nodes)) if nodes > MAX_EXPRESSION_NODES => Ok(FieldQuorums {
                 quorum: Quorum::of_size(size),
+                weighted: None,
                 nodes,
             }),
             _ => {
@@ -33,13 +36,14 @@ impl FieldQuorums {
                 Ok(FieldQuorums {
                     nodes: sets.nodes(),
                     quorum: sets.into(),
+                    weighted: guess_weighted(text),
                 })
             }
         }
     }
 
     /// Returns the quorums in a cluster of this size. If only the number of nodes matters, the result
-    /// is a threshold, however it was written.
+    /// is a threshold, however it was written. If only their votes matter, it counts those.
     pub(super) fn among(self, nodes: u8) -> Result<Quorum, LocalizedMsg> {
         if nodes > MAX_EXPRESSION_NODES {
             let error = || msg!("design.error.large", max = MAX_EXPRESSION_NODES, n = nodes);
@@ -48,9 +52,12 @@ impl FieldQuorums {
                 .ok_or_else(error);
         }
         let by_size = Quorum::of_size(self.quorum.min_size());
-        let mut groups = NodeSet::all(nodes).subsets();
-        let is_threshold = groups.all(|group| self.quorum.is_met(group) == by_size.is_met(group));
-        Ok(if is_threshold { by_size } else { self.quorum })
+        let is_same = |votes: &Quorum| {
+            let mut groups = NodeSet::all(nodes).subsets();
+            groups.all(|group| self.quorum.is_met(group) == votes.is_met(group))
+        };
+        let by_votes = [by_size].into_iter().chain(self.weighted).find(is_same);
+        Ok(by_votes.unwrap_or(self.quorum))
     }
 }
 
@@ -70,6 +77,19 @@ pub(super) fn expression(text: &str) -> String {
         Some((size, nodes)) => threshold_text(size, nodes),
         None => text.to_owned(),
     }
+}
+
+/// Reads `text` as `K of (…)`, in which node 1 is repeated. It may mean something else.
+fn guess_weighted(text: &str) -> Option<Quorum> {
+    let (required, list) = text.split_once("of")?;
+    let ones = list
+        .split(|c: char| !c.is_ascii_digit())
+        .filter(|node| *node == "1");
+    let weight = u8::try_from(ones.count())
+        .ok()
+        .filter(|weight| (2..=MAX_EXPRESSION_NODES).contains(weight))?;
+    let required = required.trim().parse().ok()?;
+    Some(Quorum::Votes { required, weight })
 }
 
 /// Parses `K of N`. The numbers saturate, since every large one is out of range.

@@ -38,6 +38,8 @@ pub struct GroupPair {
     pub nodes: Vec<NodeText>,
     /// The number of columns, for a grid quorum system.
     pub grid_columns: Option<u8>,
+    /// The rows of that grid are zones, and its columns mean nothing.
+    pub has_zones: bool,
     /// The first group goes to the left.
     pub groups: [Group; 2],
     /// Time since the separation started. Negative during the preceding pause, and `None` if none

@@ -5,6 +5,7 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_render::geometry::{Point, Rect, point};
+use quorate_render::layout::grid::Grid;
 
 use super::{IntersectionAnimation, SEPARATION_MS, SHARED_MOVE_START_MS};
 
@@ -12,6 +13,7 @@ use super::{IntersectionAnimation, SEPARATION_MS, SHARED_MOVE_START_MS};
 pub(super) const SHARED_MOVE_MS: f64 = 450.0;
 /// The distance between two nodes in a column, in node radii.
 const ROW_SPACING: f64 = 2.55;
+const MAX_CELL: Point = point(130.0, 110.0);
 
 impl IntersectionAnimation {
     pub(super) fn node_radius(&self) -> f64 {
@@ -41,23 +43,20 @@ impl IntersectionAnimation {
         point(self.areas().0.w / 2.0, self.areas().0.h / 2.0)
     }
 
+    pub(super) fn grid(&self) -> Option<Grid> {
+        let columns = self.pair.grid_columns?.into();
+        let area = self.areas().0.inflate(-self.node_radius() / 2.0);
+        Some(Grid::fit(area, self.pair.nodes.len(), columns, MAX_CELL))
+    }
+
     /// Returns the positions before the separation: a ring, or a grid for grid quorums.
     fn initial_positions(&self) -> Vec<Point> {
         let nodes = self.pair.node_count();
         let center = self.center();
-        if let Some(columns) = self.pair.grid_columns {
-            let rows = nodes.div_ceil(columns);
-            let spacing = self.ring_radius() * 2.0 / f64::from(rows.max(columns));
-            let position = |node: u8| {
-                let (column, row) = (f64::from(node % columns), f64::from(node / columns));
-                let center_index = |count: u8| f64::from(count - 1) / 2.0;
-                center
-                    + point(
-                        (column - center_index(columns)) * spacing,
-                        (row - center_index(rows)) * spacing,
-                    )
-            };
-            return (0..nodes).map(position).collect();
+        if let Some(grid) = self.grid() {
+            return (0..nodes)
+                .map(|node| grid.cell(NodeId(node)).center())
+                .collect();
         }
         let radius = self.ring_radius();
         let y_offset = if nodes.is_multiple_of(2) {

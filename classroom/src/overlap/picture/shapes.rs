@@ -10,6 +10,7 @@ use quorate_render::geometry::{Rect, point};
 use quorate_render::layout::Disc;
 use quorate_render::layout::count::CountAreas;
 use quorate_render::picture::{ColorToken, Paint, Shape};
+use quorate_render::stage::grid;
 use quorate_render::stage::marks::{CountMark, Fill, NodeMark, SeatMark, SeatRowMark, SeatSign};
 use quorate_render::stage::partitions::crack;
 
@@ -33,7 +34,13 @@ impl IntersectionAnimation {
     /// Returns everything but the nodes, which are drawn on top.
     pub fn background(&self, lang: Lang) -> Vec<Shape> {
         let (nodes, tallies) = self.areas();
-        let mut shapes = Vec::new();
+        let mut shapes = match self.grid() {
+            Some(cells) if self.pair.has_zones => grid::draw_zones(cells, lang)
+                .flat_map(|zone| zone.shapes)
+                .collect(),
+            Some(cells) => grid::draw(cells, lang).shapes,
+            None => Vec::new(),
+        };
         if self.has_crack() {
             let has_outsiders = !self.pair.outsiders().is_empty();
             let bottom = nodes.h - self.node_radius() * if has_outsiders { 1.5 } else { 0.0 };

@@ -28,6 +28,7 @@ fn animation(
     let pair = GroupPair {
         nodes: vec![NodeText { value, note }; node_count.into()],
         grid_columns: None,
+        has_zones: false,
         groups: members.map(group),
         separation_ms: Some(-INITIAL_PAUSE_MS),
     };

@@ -8,6 +8,7 @@ use quorate_protocol_api::quorum::Quorum;
 
 use super::example_run::{ExampleOutcome, OTHER_VALUE, QUORUM_VALUE};
 use super::{QuorumPicker, TutorialStep};
+use crate::overlap::design::{Design, Preset};
 use crate::overlap::picture::{Group, GroupPair, NodeText};
 
 /// The values that the two groups vote for.
@@ -15,14 +16,22 @@ const VALUES: [u32; 2] = [QUORUM_VALUE, OTHER_VALUE];
 
 impl QuorumPicker {
     pub fn render_data(&self) -> GroupPair {
-        let (first, second) = (&self.rule.first.quorum, &self.rule.second.quorum);
         let nodes = NodeSet::all(self.rule.nodes).iter();
+        let grid_columns = self.grid_columns();
         GroupPair {
             nodes: nodes.map(|node| self.node_text(node)).collect(),
-            grid_columns: first.grid_width().or(second.grid_width()),
+            grid_columns,
+            has_zones: self.design.as_ref().and_then(Design::preset) == Some(Preset::Zones),
             groups: self.groups(),
-            separation_ms: self.separation_ms,
+            separation_ms: self.separation_ms.filter(|_| grid_columns.is_none()),
         }
+    }
+
+    /// Returns the number of columns, if the nodes form a grid. Its quorums are never pulled apart, since
+    /// their places show why they meet.
+    pub fn grid_columns(&self) -> Option<u8> {
+        let (first, second) = (&self.rule.first.quorum, &self.rule.second.quorum);
+        first.grid_width().or(second.grid_width())
     }
 
     fn is_split_brain(&self) -> bool {

@@ -50,7 +50,7 @@ pub(crate) fn card(
             if picker.step == TutorialStep::ThreeOfFive && !picker.tried.is_empty() {
                 { candidates(picker, context) }
             }
-            if picker.is_revealed() && !picker.is_auto_trying() {
+            if picker.is_revealed() && !picker.is_auto_trying() && picker.grid_columns().is_none() {
                 <Button id="intersection-separate" class="outline"
                     intent={Intent::from(IntersectionIntent::Separate(!is_separated))}>
                     { context.t(toggle_label(!is_separated)) }

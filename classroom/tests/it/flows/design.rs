@@ -2,9 +2,12 @@
 
 use quorate_classroom::extension::ClassroomSession as _;
 use quorate_classroom::overlap::design::{Design, Field, Preset};
+use quorate_classroom::overlap::picture::IntersectionAnimation;
 use quorate_classroom::overlap::state::{IntersectionIntent, QuorumPicker, TutorialStep};
 use quorate_core::i18n::{Lang, render};
 use quorate_core::key;
+use quorate_render::picture::Shape;
+use quorate_render::viewport::Viewport;
 use quorate_session::Intent;
 use quorate_session::navigation::parse_query;
 
@@ -313,4 +316,31 @@ fn notice_names_added_nodes_that_count_toward_no_quorum() {
     );
     user.dispatch(Intent::SetParam("nodes", 9));
     assert_eq!(user.toast_key(), None);
+}
+
+#[test]
+fn picture_shows_the_structure_of_the_design() {
+    let texts = |preset| {
+        let pair = picker(&open(preset)).render_data();
+        let mut picture =
+            IntersectionAnimation::new(pair, Viewport::from_pixels(700.0, 480.0), true);
+        picture.advance(10_000.0);
+        let nodes = picture.discs();
+        let nodes = nodes.flat_map(|(node, disc)| picture.node_shapes(node, disc, Lang::En));
+        let texts = nodes
+            .chain(picture.background(Lang::En))
+            .filter_map(|shape| match shape {
+                Shape::Text { text, .. } => Some(text),
+                Shape::Path(..) => None,
+            });
+        texts.collect::<Vec<_>>().join("|")
+    };
+    for (preset, mark) in [
+        (Preset::Grid, "column 3"),
+        (Preset::Zones, "Zone 3"),
+        (Preset::Weighted, "|3 votes"),
+    ] {
+        assert!(texts(preset).contains(mark), "{}", texts(preset));
+        assert!(!texts(Preset::List).contains(mark));
+    }
 }

@@ -28,7 +28,7 @@ pub struct Grid {
 
 impl Grid {
     /// Centers the largest grid in `area` whose cells do not exceed `max_cell`.
-    pub(super) fn fit(area: Rect, nodes: usize, columns: usize, max_cell: Point) -> Grid {
+    pub fn fit(area: Rect, nodes: usize, columns: usize, max_cell: Point) -> Grid {
         let rows = nodes.div_ceil(columns);
         let w = (area.w - HEADER_SIZE.x).min(max_cell.x * columns as f64);
         let h = (area.h - HEADER_SIZE.y).min(max_cell.y * rows as f64);
@@ -59,7 +59,7 @@ impl Grid {
         self.bounds.cell_in_row(index, self.columns, w, 0.0)
     }
 
-    pub(super) fn cell(self, node: NodeId) -> Rect {
+    pub fn cell(self, node: NodeId) -> Rect {
         let Rect { y, h, .. } = self.row(node.index() / self.columns);
         let Rect { x, w, .. } = self.column(node.index() % self.columns);
         Rect { x, y, w, h }

@@ -4,6 +4,7 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 
+use super::links::draw_site;
 use super::marks::centered_text;
 use super::{GroupKind, GroupOwner, ShapeGroup};
 use crate::geometry::Rect;
@@ -18,15 +19,10 @@ const CORNER_RADIUS: f64 = 8.0;
 const BAND_RATIO: f64 = 0.88;
 
 /// Draws the rows as filled stripes and the columns as outlined ones, so that both show where they cross.
-pub(super) fn draw(grid: Grid, lang: Lang) -> ShapeGroup {
+pub fn draw(grid: Grid, lang: Lang) -> ShapeGroup {
     let mut group = ShapeGroup::new(GroupOwner::Stage, GroupKind::Grid);
     for (number, index) in (1u32..).zip(0..grid.rows) {
-        let row = grid.row(index);
-        let band = Rect {
-            x: row.x - HEADER_SIZE.x,
-            w: row.w + HEADER_SIZE.x,
-            ..Rect::from_center(row.center(), row.w, BAND_RATIO * row.h)
-        };
+        let band = row_band(grid, index);
         group.draw(
             Outline::Rect(band, CORNER_RADIUS),
             Paint::fill(ColorToken::InactiveSoft),
@@ -59,6 +55,27 @@ pub(super) fn draw(grid: Grid, lang: Lang) -> ShapeGroup {
         ));
     }
     group
+}
+
+/// Draws each row as a zone.
+pub fn draw_zones(grid: Grid, lang: Lang) -> impl Iterator<Item = ShapeGroup> {
+    (1u32..).zip(0..grid.rows).map(move |(number, index)| {
+        draw_site(
+            &msg!("stage.zone", number = number),
+            row_band(grid, index),
+            lang,
+        )
+    })
+}
+
+/// Returns the stripe behind a row and its name.
+fn row_band(grid: Grid, index: usize) -> Rect {
+    let row = grid.row(index);
+    Rect {
+        x: row.x - HEADER_SIZE.x,
+        w: row.w + HEADER_SIZE.x,
+        ..Rect::from_center(row.center(), row.w, BAND_RATIO * row.h)
+    }
 }
 
 /// Returns the name of a row or a column, or only its number if there is no room for more.

@@ -7,6 +7,7 @@
 
 use quorate_core::i18n::{Lang, format_decimal, render};
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_sim::action::LinkOverride;
 use quorate_view::facts::LinkFault;
@@ -181,7 +182,13 @@ impl NetworkView {
             return groups;
         }
         let datacenters = layout.datacenters.iter();
-        groups.extend(datacenters.map(|(index, bounds)| draw_datacenter(*index, *bounds, lang)));
+        groups.extend(datacenters.map(|(index, bounds)| {
+            draw_site(
+                &msg!("stage.datacenter", number = *index as u32 + 1),
+                *bounds,
+                lang,
+            )
+        }));
         let mut add = |kind, links: Vec<LinkEnds>, paint| {
             let path = Outline::Path(layout.links_path(links));
             groups.push(ShapeGroup::new(GroupOwner::Stage, kind).with_shape(path, paint));
@@ -403,13 +410,13 @@ pub(super) fn degradation_label(degradation: LinkOverride, lang: Lang) -> String
     parts.join(" · ")
 }
 
-fn draw_datacenter(index: usize, bounds: Rect, lang: Lang) -> ShapeGroup {
+/// Draws the named box around the nodes of a data center or a zone.
+pub(super) fn draw_site(name: &LocalizedMsg, bounds: Rect, lang: Lang) -> ShapeGroup {
     let paint = Paint::fill(ColorToken::InactiveSoft).with_stroke(ColorToken::Border, 1.5);
     let mut group = ShapeGroup::new(GroupOwner::Stage, GroupKind::Datacenter)
         .with_shape(Outline::Rect(bounds, 14.0), paint);
-    let name = render(&msg!("stage.datacenter", number = index as u32 + 1), lang);
     let style = TextStyle::new(15.0, Anchor::Start, ColorToken::Foreground);
     let position = point(bounds.x + 10.0, bounds.y + 18.0);
-    group.text(position, name, style.bold().halo(0.0));
+    group.text(position, render(name, lang), style.bold().halo(0.0));
     group
 }

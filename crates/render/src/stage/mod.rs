@@ -30,7 +30,7 @@ pub(crate) mod flow;
 mod foreground;
 mod frame;
 mod free_space;
-mod grid;
+pub mod grid;
 mod keys;
 pub(crate) mod legend;
 mod links;
