@@ -17,11 +17,12 @@ import {
   openApp,
   press,
   readRun,
+  scheduleActions,
   setMaxSpeed,
   skipToQuestion,
   switchLanguage,
+  toMicros,
   toolbarControl,
-  waitForAllContent,
   waitForFrames,
   waitForStableLayout,
 } from "../support/app.mjs";
@@ -117,33 +118,6 @@ async function solveClassificationExercise(page, { items }) {
     await tap(page, `category-${kind}`);
   }
   await expectFitsInBothLanguages(page, "the score");
-}
-
-/** Converts a time of a lesson file, such as "2.6s", to microseconds. */
-const toMicros = (time) => Math.round(parseFloat(time) * (time.endsWith("ms") ? 1e3 : 1e6));
-
-/** Makes `solution` the user's future actions, through the state that the app saves for a reload. */
-async function scheduleActions(page, solution) {
-  const actions = solution.map(({ at, action }) => ({
-    timed_action: { at: toMicros(at), action },
-    manual: true,
-    grouped_with_previous: false,
-  }));
-  await page.evaluate((actions) => {
-    const edit = () => {
-      const saved = JSON.parse(sessionStorage["quorate-reload-state"]);
-      const session = JSON.parse(saved.session);
-      const { schedule } = session.bookmark.point.document.branches[0];
-      schedule.push(...actions);
-      schedule.sort((a, b) => a.timed_action.at - b.timed_action.at);
-      sessionStorage["quorate-reload-state"] = JSON.stringify({ ...saved, session: JSON.stringify(session) });
-    };
-    // The app saves its state on both of these events, and its listeners come first.
-    addEventListener("pagehide", edit);
-    document.addEventListener("visibilitychange", edit);
-  }, actions);
-  await page.reload();
-  await waitForAllContent(page);
 }
 
 /** Steps forward until the run has passed `time`, or has no further event. */

@@ -17,7 +17,7 @@ const AXE_OPTIONS = {
  */
 function isEndpointWithItsName(element) {
   if (!element.matches("[data-endpoint]")) return false;
-  const firstClause = (text) => text.split(/[,:，：]/)[0].trim();
+  const firstClause = (text) => text.split(/[,:·，：]/)[0].trim();
   // A crashed node has its status in the line of its name.
   const drawn = firstClause(element.querySelector("text").textContent).replace(/ (is down|已宕机|磁盘损坏)$/, "");
   return ` ${firstClause(element.ariaLabel)}`.endsWith(` ${drawn}`);
@@ -27,7 +27,9 @@ function isEndpointWithItsName(element) {
 export async function expectAccessible(page) {
   // Contrast is wrong while an element fades in.
   await waitForStableLayout(page);
-  const { violations } = await new AxeBuilder({ page }).options(AXE_OPTIONS).analyze();
+  // Outside its legacy mode, axe opens another page to merge the results of frames.
+  const axe = new AxeBuilder({ page }).setLegacyMode(page.frames().length === 1);
+  const { violations } = await axe.options(AXE_OPTIONS).analyze();
   const descriptions = [];
   for (const { id, help, nodes } of violations) {
     for (const { target } of nodes) {

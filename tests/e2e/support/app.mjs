@@ -291,7 +291,7 @@ export async function setMaxSpeed(page) {
 }
 
 /** Skips a lesson's captions and animations until the element with this test id is on the card. */
-const skipUntil = (page, testId) =>
+export const skipUntil = (page, testId) =>
   page.waitForFunction((testId) => {
     if (document.querySelector(`[data-testid=${testId}]`)) return true;
     // Finds and clicks in one task, because the button disappears when an animation ends.
@@ -305,6 +305,33 @@ export async function answerStep(page, testId = "learn-reveal") {
   await skipToQuestion(page);
   await page.getByTestId(testId).click();
   await skipUntil(page, "lesson-answer");
+}
+
+/** Converts a time of a lesson file, such as "2.6s", to microseconds. */
+export const toMicros = (time) => Math.round(parseFloat(time) * (time.endsWith("ms") ? 1e3 : 1e6));
+
+/** Makes `solution` the user's future actions, through the state that the app saves for a reload. */
+export async function scheduleActions(page, solution) {
+  const actions = solution.map(({ at, action }) => ({
+    timed_action: { at: toMicros(at), action },
+    manual: true,
+    grouped_with_previous: false,
+  }));
+  await page.evaluate((actions) => {
+    const edit = () => {
+      const saved = JSON.parse(sessionStorage["quorate-reload-state"]);
+      const session = JSON.parse(saved.session);
+      const { schedule } = session.bookmark.point.document.branches[0];
+      schedule.push(...actions);
+      schedule.sort((a, b) => a.timed_action.at - b.timed_action.at);
+      sessionStorage["quorate-reload-state"] = JSON.stringify({ ...saved, session: JSON.stringify(session) });
+    };
+    // The app saves its state on both of these events, and its listeners come first.
+    addEventListener("pagehide", edit);
+    document.addEventListener("visibilitychange", edit);
+  }, actions);
+  await page.reload();
+  await waitForAllContent(page);
 }
 
 // ---- Rendering ----

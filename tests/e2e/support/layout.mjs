@@ -1,6 +1,9 @@
 // Layout checks based on rendered bounding boxes. Each `find…` function returns a list of defects.
 
-import { expect } from "./app.mjs";
+import { expect, waitForFrames } from "./app.mjs";
+
+/** The least size of a node, in a cluster of up to `maxNodes`. */
+const LEAST_NODE = { pixels: 32, maxNodes: 7 };
 
 export async function expectNoHorizontalScroll(page) {
   const overflow = () => page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
@@ -199,7 +202,7 @@ export const findObscuredContent = (page) =>
  * screen and, in a cluster of up to seven nodes, a node below 32 px or a text below 11 px.
  */
 export const findPhoneDefects = (page) =>
-  page.evaluate(() => {
+  page.evaluate((leastNode) => {
     const defects = new Set();
     const nameOf = (element) => element.closest("[data-testid]:not(.app)")?.dataset.testid ?? element.className;
     const visible = (selector) =>
@@ -241,7 +244,7 @@ export const findPhoneDefects = (page) =>
     }
     for (const stage of visible(".stage")) {
       const nodes = [...stage.querySelectorAll(".node .body > :first-child")];
-      const isSmallCluster = nodes.length <= 7;
+      const isSmallCluster = nodes.length <= leastNode.maxNodes;
       const labels = visible(".stage text").filter((label) => stage.contains(label) && label.textContent.trim());
       for (const element of [...nodes, ...stage.querySelectorAll(".client .body > :first-child"), ...labels]) {
         const name = labels.includes(element) ? `"${element.textContent}"` : nameOf(element);
@@ -250,7 +253,7 @@ export const findPhoneDefects = (page) =>
       for (const node of isSmallCluster ? nodes : []) {
         const { width, height } = node.getBoundingClientRect();
         const size = Math.round(Math.min(width, height));
-        if (size < 32) defects.add(`${nameOf(node)} is ${size} px across`);
+        if (size < leastNode.pixels) defects.add(`${nameOf(node)} is ${size} px across`);
       }
       for (const label of isSmallCluster ? labels : []) {
         const { a, b } = label.getScreenCTM();
@@ -267,7 +270,82 @@ export const findPhoneDefects = (page) =>
 
     for (const [index, scroller] of scrollers.entries()) scroller.scrollTop = offsets[index];
     return [...defects];
-  });
+  }, LEAST_NODE);
+
+/**
+ * Finds nodes that overlap or are too small, and what lies over a node, a count or a cell of a figure. What is only
+ * scrolled out of view is not covered.
+ */
+export const findStageDefects = (page) =>
+  page.evaluate((leastNode) => {
+    const hitTestEverything = new CSSStyleSheet();
+    hitTestEverything.replaceSync("* { pointer-events: auto !important; }");
+    document.adoptedStyleSheets.push(hitTestEverything);
+
+    const defects = new Set();
+    const nameOf = (element) => element.closest("[data-testid]:not(.app)")?.dataset.testid ?? element.className;
+    /** Returns whether the outline of `a`, drawn a little smaller, enters `b`. */
+    const enters = (a, b) => {
+      const { x, y, width, height } = a.getBBox();
+      const center = { x: x + width / 2, y: y + height / 2 };
+      return Array.from({ length: 16 }, (_, index) => a.getPointAtLength((a.getTotalLength() * index) / 16)).some(
+        (point) => b.isPointInFill({ x: 0.9 * point.x + 0.1 * center.x, y: 0.9 * point.y + 0.1 * center.y }),
+      );
+    };
+    // Scrolling uncovers what is behind the pinned buttons of manual mode, or behind the options of a lesson.
+    const PINNED = ".waiting, [data-awaiting-answer] .lesson-card";
+
+    for (const stage of [...document.querySelectorAll(".stage")].filter((it) => it.checkVisibility())) {
+      const nodes = [...stage.querySelectorAll(".node .body > :first-child")];
+      const boxes = nodes.map((node) => node.getBoundingClientRect());
+      for (const [index, node] of nodes.entries()) {
+        const { left, right, top, bottom, width, height } = boxes[index];
+        const size = Math.round(Math.min(width, height));
+        if (nodes.length <= leastNode.maxNodes && size < leastNode.pixels) {
+          defects.add(`${nameOf(node)} is ${size} px across`);
+        }
+        const isNear = (box) => box.left < right && box.right > left && box.top < bottom && box.bottom > top;
+        const other = nodes.find((it, at) => at > index && isNear(boxes[at]) && enters(node, it));
+        if (other) defects.add(`${nameOf(node)} overlaps ${nameOf(other)}`);
+      }
+      const marks = stage.querySelectorAll(":is(.tally, .seats) > *, .figure-control");
+      for (const mark of [...nodes, ...marks]) {
+        const { x, y, width, height } = mark.getBoundingClientRect();
+        const hit = document.elementFromPoint(x + width / 2, y + height / 2);
+        if (hit?.closest(".workspace > *") && !stage.contains(hit) && !hit.closest(PINNED)) {
+          const name = mark.closest(".tally, .seats") ? "a count" : nameOf(mark.firstElementChild ?? mark);
+          defects.add(`${name} is covered by ${nameOf(hit)}`);
+        }
+      }
+    }
+
+    document.adoptedStyleSheets.pop();
+    return [...defects];
+  }, LEAST_NODE);
+
+/** Taps or clicks the edge of the stage, and returns whether that scrolls anything around it. */
+export async function tapScrollsPage(page) {
+  const measure = () =>
+    page.evaluate(() => {
+      const stage = document.querySelector(".stage");
+      const { left, top, bottom } = stage.getBoundingClientRect();
+      const points = [];
+      for (let y = top + 30; y < bottom - 30; y += 20) points.push({ x: left + 3, y });
+      // A tap that is near a node or a client would select it.
+      const endpoints = [...stage.querySelectorAll("[data-endpoint]")].map((it) => it.getBoundingClientRect());
+      const isBlank = ({ x, y }) =>
+        document.elementFromPoint(x, y)?.matches(".stage, .stage > .picture") &&
+        endpoints.every((box) => x < box.left - 24 || y < box.top - 24 || y > box.bottom + 24);
+      let offset = 0;
+      for (let it = stage; it; it = it.parentElement) offset += it.scrollTop;
+      return { point: points.find(isBlank), offset, hasTouch: navigator.maxTouchPoints > 0 };
+    });
+  const { point, offset, hasTouch } = await measure();
+  if (!point) return false;
+  await (hasTouch ? page.touchscreen.tap(point.x, point.y) : page.mouse.click(point.x, point.y));
+  await waitForFrames(page, 3);
+  return (await measure()).offset !== offset;
+}
 
 /**
  * Finds the matches of `selectors` that are not wholly in view without scrolling, and the selectors that match
