@@ -159,7 +159,6 @@ fn classes(session: &Session) -> Classes {
         editor.map(|_| "with-editor"),
         editor.and(scene.activity.task()).map(|_| "with-task"),
         practice.map(|_| "with-practice"),
-        practice.and_then(Practice::round).map(|_| "in-round"),
         practice
             .is_some_and(Practice::is_at_decision)
             .then_some("at-decision"),

@@ -3,6 +3,7 @@
 use quorate_core::i18n::t;
 use quorate_core::key;
 use quorate_session::badge::Badge;
+use quorate_session::extension::Controls;
 use quorate_session::{Intent, MenuId, Panel, View};
 use quorate_view::stage::cluster_sizes::ClusterSizes;
 use yew::prelude::*;
@@ -24,9 +25,11 @@ impl App {
         let section = chrome.section.unwrap_or(view.id());
         let has_run = !chrome.replaces_run;
         let examples = self.links.examples.clone().filter(|_| self.explores_run());
+        let badge =
+            Badge::new(active.focused().panels()).filter(|_| self.offers(Controls::Warning));
         html! {
             <TopBar links={self.links.clone()} {section} {examples} {has_run} title={self.run_title()}
-                badge={Badge::new(active.focused().panels())} menu={self.menu()}>
+                {badge} menu={self.menu()}>
                 { self.cluster_controls() }
             </TopBar>
         }
@@ -43,16 +46,19 @@ impl App {
 
     /// Returns `true` if the top bar has the cluster's controls.
     fn explores_run(&self) -> bool {
+        self.session.view() == View::Explore && self.offers(Controls::Cluster)
+    }
+
+    /// Returns `true` if the activity on screen wants these controls.
+    pub(super) fn offers(&self, controls: Controls) -> bool {
         let chrome = self.session.active_run().constraints().chrome;
-        self.session.view() == View::Explore
-            && !chrome.replaces_run
-            && !self.session.is_link_locked()
+        !chrome.replaces_run && chrome.offers(controls)
     }
 
     /// Returns the sizes of the selected run, if the page has controls for them.
     pub(super) fn offered_sizes(&self) -> Option<ClusterSizes> {
         let focused = self.session.active_run().focused().panels();
-        (self.explores_run() || self.presents_sandbox())
+        (self.explores_run() || self.presents_sandbox() && self.offers(Controls::Cluster))
             .then(|| ClusterSizes::new(&focused.protocol, &focused.cluster))
     }
 
@@ -98,6 +104,7 @@ impl App {
         let replay = t(session.lang(), key!("tour.replay_example"));
         let active = session.active_run();
         let offers_rules = session.view() == View::Present
+            && self.offers(Controls::Details)
             && !active.constraints().chrome.covers_stage
             && !active.focused().panels().protocol.rules.is_empty();
         let rules = t(session.lang(), key!("settings.rules"));

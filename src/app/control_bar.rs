@@ -4,7 +4,7 @@
 //! moves under the pointer.
 
 use quorate_core::key;
-use quorate_session::extension::NamedControls;
+use quorate_session::extension::{Controls, NamedControls};
 use quorate_session::{Intent, Pane, Panel, Tool, View};
 use yew::prelude::*;
 
@@ -18,31 +18,32 @@ use crate::timeline::TimelineView;
 use crate::widgets::icons::{Icon, outline_icon};
 
 impl App {
-    /// Renders the bar, unless the view has its controls elsewhere or must not have any yet.
+    /// Renders the bar, unless the view has its controls elsewhere or the activity wants none.
     pub(super) fn control_bar(&self) -> Option<Html> {
         if self.session.view() == View::Present {
             return (!self.has_slide_layout()).then(|| self.presenter_bar());
         }
-        (!self.session.is_link_locked())
+        self.offers(Controls::Playback)
             .then(|| html! { <div class="control-bar">{ self.control_row() }</div> })
     }
 
     /// Renders the controls. A lesson has only those of playback.
     pub(super) fn control_row(&self) -> Html {
         let session = &self.session;
-        let items = match session.view() {
-            View::Guided => self.playback_items(),
-            // There is no node to click.
-            View::Present if session.active_run().constraints().chrome.covers_stage => {
-                self.playback_items()
-            }
-            View::Explore | View::Present => [
-                fault_tools(session),
-                self.playback_items(),
-                self.view_items(),
-            ]
-            .concat(),
-        };
+        // On a covered stage, there is no node to click.
+        let has_tools = session.view() != View::Guided
+            && !(session.view() == View::Present
+                && session.active_run().constraints().chrome.covers_stage);
+        let mut items = Vec::new();
+        if has_tools && self.offers(Controls::Faults) {
+            items.extend(fault_tools(session));
+        }
+        if self.offers(Controls::Playback) {
+            items.extend(self.playback_items());
+        }
+        if has_tools && self.offers(Controls::Details) {
+            items.extend(self.view_items());
+        }
         html! { <OverflowRow {items} open_menu={session.open_menu()} /> }
     }
 
@@ -91,7 +92,7 @@ impl App {
             items.push(RowItem::new("time", Priority::Pinned, self.timeline_bar()));
         }
         items.push(RowItem::new("speed", Priority::Low, speed));
-        if self.offers_manual_mode() {
+        if self.offers_manual_mode() && self.offers(Controls::Faults) {
             let switch = manual_switch(self.manual_view().is_some(), &context);
             items.push(
                 RowItem::new("manual", Priority::Rare, switch).named(key!("manual.switch"), named),

@@ -3,7 +3,7 @@
 use quorate_core::i18n::t;
 use quorate_core::key;
 use quorate_render::export::flowchart::flowchart;
-use quorate_session::extension::PanelDefault;
+use quorate_session::extension::{Controls, PanelDefault};
 use quorate_session::{Intent, Panel, Selection, Tool, View};
 use quorate_view::diagram::message_detail;
 use quorate_view::facts::details::{message_contents, node_state};
@@ -30,7 +30,9 @@ impl App {
 
     /// Returns `true` if the side panel is **Details**, which has tabs and a button in the toolbar.
     pub(super) fn has_details(&self) -> bool {
-        self.session.view() != View::Guided && !self.has_slide_layout()
+        self.session.view() != View::Guided
+            && !self.has_slide_layout()
+            && self.offers(Controls::Details)
     }
 
     pub(super) fn side_panel(&self) -> Html {
@@ -49,6 +51,7 @@ impl App {
         let has_tabs = self.has_details() && !matches!(tab, Panel::Extension(..));
         let default = self.session.active_run().constraints().chrome.panel;
         let is_part_of_scene = default == PanelDefault::Prepared(Some(tab))
+            || default == PanelDefault::Pinned(tab)
             || (self.has_slide_layout() && tab == Panel::Sequence);
         let id = tab_id(tab);
         html! {

@@ -39,7 +39,7 @@ pub(crate) fn TopBar(props: &TopBarProps) -> Html {
             </Button>
         }
     };
-    let badge = props.badge.filter(|_| props.has_run);
+    let badge = props.badge;
     html! {
         <header class={classes!("top-bar", badge.map(|_| "with-chip"))}>
             <a class="skip-link" href="#stage-area">{ context.t(key!("header.skip")) }</a>

@@ -5,13 +5,16 @@ use std::rc::Rc;
 use quorate_core::i18n::{Lang, render};
 use quorate_core::msg;
 use quorate_run::MessageId;
-use quorate_session::extension::{Chrome, Constraints, NamedControls, PanelDefault, ScenarioKind};
+use quorate_session::extension::{
+    Chrome, Constraints, Controls, NamedControls, PanelDefault, ScenarioKind,
+};
 use quorate_session::playback::Stop;
 use quorate_session::{Hidden, Panel, Player, View};
 use quorate_sim::action::Action;
 use quorate_view::stage::Layers;
 
 use super::{Activity, Scene};
+use crate::figure::state::Mode;
 use crate::lesson::staging::{Staging, StepPanel};
 use crate::lesson::ui::panels::{HISTORY_PANEL, PLOT_PANEL};
 use crate::lesson::without_markup;
@@ -154,6 +157,23 @@ impl Scene<'_> {
             && own.all(|entry| entry.timed_action.action != Action::Manual(true))
     }
 
+    /// Returns the controls that the activity wants, or `None` if it wants all of them.
+    fn controls(self) -> Option<&'static [Controls]> {
+        use Controls::{Cluster, Details, Faults, Playback, Requests};
+        match self.activity {
+            Activity::Practice(practice) if practice.round().is_some() => Some(&[Playback]),
+            // Another protocol or size would end these.
+            Activity::Practice(_) | Activity::Challenge(_) => {
+                Some(&[Faults, Requests, Playback, Details])
+            }
+            // N is the number of rows. The card has the button that starts the run.
+            Activity::Figure(figure) if figure.mode == Mode::Editing => Some(&[Cluster]),
+            Activity::Figure(_) => Some(&[]),
+            Activity::Sandbox if self.is_trial() => Some(&[Playback]),
+            Activity::Sandbox | Activity::Lesson | Activity::Task(_) => None,
+        }
+    }
+
     fn chrome(self, lang: Lang) -> Chrome {
         let practice = self.activity.practice();
         let open_turn = practice
@@ -185,7 +205,7 @@ impl Scene<'_> {
                 }
                 Activity::Sandbox | Activity::Lesson | Activity::Challenge(_) => false,
             },
-            hides_client_buttons: practice.and_then(Practice::round).is_some(),
+            controls: self.controls(),
             hides_manual_mode: self.staging().is_some() && self.is_manual_by_script(),
             named_controls: instruction
                 .map(|text| NamedControls::in_text(text, lang))

@@ -179,14 +179,8 @@ fn locked_link_refuses_input_and_then_asks_its_question() {
     let link = shared_link(&mut open_with_query(&[("lesson", "majority")]));
     let mut student = first_visit_to(&link);
     let waiting = screen(&student);
-    assert!(
-        student
-            .session
-            .active_run()
-            .constraints()
-            .chrome
-            .hides_client_buttons
-    );
+    let controls = student.session.active_run().constraints().chrome.controls;
+    assert!(controls.is_some_and(<[_]>::is_empty));
     for intent in [
         KILL,
         Intent::Write(ClientId(0)),

@@ -83,8 +83,8 @@ pub struct Chrome {
     pub section: Option<&'static str>,
     /// Whether the extension's own text says what happens, so that screen readers do not announce the status.
     pub narrates: bool,
-    /// Whether the clients' Write and Read buttons are hidden.
-    pub hides_client_buttons: bool,
+    /// The only controls that the page has around the run. With `None`, it has all of them.
+    pub controls: Option<&'static [Controls]>,
     /// Whether the run must play as it was prepared, so that manual mode offers nothing to deliver or fire.
     pub hides_manual_mode: bool,
     /// The controls that the instruction on screen tells the user to use.
@@ -97,6 +97,29 @@ pub struct Chrome {
     pub incoming_message: Option<MessageId>,
 }
 
+impl Chrome {
+    pub fn offers(self, controls: Controls) -> bool {
+        self.controls.is_none_or(|all| all.contains(&controls))
+    }
+}
+
+/// A group of controls around the stage, with the status that they show.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Controls {
+    /// The protocol, its sizes and the run's name, in the top bar.
+    Cluster,
+    /// The warning about the guarantees, in the top bar.
+    Warning,
+    /// The tools that inject and repair faults, and the switch for manual mode.
+    Faults,
+    /// The clients' Write and Read buttons.
+    Requests,
+    /// Play, the steps, the timeline and the speed. Without them, there is no bar below the stage.
+    Playback,
+    /// The layouts, the legend, and the side panel's tabs, status and clock.
+    Details,
+}
+
 /// What the side panel shows until the user chooses a tab or selects something.
 #[derive(Clone, Copy, PartialEq, Eq, Default)]
 pub enum PanelDefault {
@@ -105,6 +128,6 @@ pub enum PanelDefault {
     ByView,
     /// The panel shows the given tab, or is closed if that is `None`.
     Prepared(Option<Panel>),
-    /// The panel shows the given tab, and cannot be closed.
+    /// The panel shows only the given tab, and cannot be closed.
     Pinned(Panel),
 }

@@ -23,7 +23,7 @@ use quorate_sim::scenario::Scenario;
 use crate::share::url::UrlFragment;
 use crate::startup::Query;
 use crate::{Intent, Player};
-pub use constraints::{Chrome, Constraints, PanelDefault, ScenarioKind};
+pub use constraints::{Chrome, Constraints, Controls, PanelDefault, ScenarioKind};
 pub use named_controls::NamedControls;
 pub use state::{DocumentPart, ExtensionIntent, ExtensionState, Relation};
 

@@ -5,7 +5,7 @@ use quorate_protocol_api::host::NodeStatus;
 use quorate_sim::action::Action;
 
 use super::Player;
-use crate::extension::PanelDefault;
+use crate::extension::{Controls, PanelDefault};
 use crate::input::commands::toggle_pause;
 use crate::{Intent, MenuId, Panel, PointerMode, Selection, View};
 
@@ -60,7 +60,7 @@ impl Player {
     /// Returns `true` if the clients have Write and Read buttons.
     pub fn has_client_buttons(&self) -> bool {
         let chrome = self.active_run.constraints().chrome;
-        self.view != View::Guided && self.embedded().is_none() && !chrome.hides_client_buttons
+        self.view != View::Guided && self.embedded().is_none() && chrome.offers(Controls::Requests)
     }
 
     pub(crate) fn click_node(&mut self, node: NodeId) {

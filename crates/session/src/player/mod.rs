@@ -205,7 +205,7 @@ impl Player {
     pub fn shown_panel(&self, is_wide_screen: bool) -> Option<Panel> {
         let active = &self.active_run;
         let default = match active.constraints().chrome.panel {
-            PanelDefault::Pinned(tab) => return Some(self.panel().unwrap_or(tab)),
+            PanelDefault::Pinned(tab) => return Some(tab),
             PanelDefault::Prepared(tab) => tab,
             PanelDefault::ByView => self
                 .is_panel_open_by_default(is_wide_screen)

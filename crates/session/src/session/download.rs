@@ -68,7 +68,7 @@ pub(super) fn locked_link_constraints() -> Constraints {
         hidden: Hidden::Outcome,
         is_borrowed: true,
         chrome: Chrome {
-            hides_client_buttons: true,
+            controls: Some(&[]),
             ..Chrome::default()
         },
         ..Constraints::default()
