@@ -281,7 +281,7 @@ fn focus_enclosing_stage(target: &Element) {
         && let Ok(Some(stage)) = target.closest(".stage")
         && let Ok(stage) = stage.dyn_into::<HtmlElement>()
     {
-        stage.focus().unwrap_or_default();
+        focus(&stage);
     }
 }
 
