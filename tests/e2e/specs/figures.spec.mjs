@@ -17,6 +17,11 @@ test("typing and pasting change the answers, and evidence leads back to the logs
   await page.getByTestId("cell-2-3").click();
   await press(page, "4", "ArrowDown", "4");
   await expectText(safe, "Indexes 1 to 3");
+  // Undo removes the cell that has the focus, and typing continues in the one before it.
+  await press(page, "Control+z");
+  await expect(page.getByTestId("cell-3-3")).toBeFocused();
+  await press(page, "4");
+  await expect(page.getByTestId("cell-3-4")).toBeFocused();
   await press(page, "0");
   await expectText(page.getByTestId("status-detail"), "Node 3, cell 4");
 

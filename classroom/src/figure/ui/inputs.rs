@@ -187,7 +187,11 @@ fn on_key(event: &KeyboardEvent, typist: &RefCell<Typist>, on_intent: &Callback<
             let intent = typist.borrow_mut().delete();
             on_intent.emit(intent);
         }
-        (None, "z") if event.ctrl_key() || event.meta_key() => on_intent.emit(Intent::Undo),
+        (None, "z") if event.ctrl_key() || event.meta_key() => {
+            // This may remove the cell that has the focus.
+            typist.borrow_mut().has_edited = true;
+            on_intent.emit(Intent::Undo);
+        }
         (None, "Escape") => {
             let field: HtmlElement = event.target_unchecked_into();
             field.blur().unwrap_or_default();
