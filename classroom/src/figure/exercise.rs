@@ -94,14 +94,14 @@ impl Exercise {
         }
     }
 
-    /// Returns how to mark the answer, or `None` if it is yes or no.
-    pub fn instructions(&self) -> Option<TextKey> {
+    /// Returns how to give the answer.
+    pub fn instructions(&self) -> TextKey {
         match self.question {
-            Question::Electable => Some(key!("figure.electable.mark")),
-            Question::Safe => Some(key!("figure.safe.mark")),
-            Question::Possible => None,
-            Question::Chosen => Some(key!("figure.chosen.mark")),
-            Question::Forced => Some(key!("figure.forced.mark")),
+            Question::Electable => key!("figure.electable.mark"),
+            Question::Safe => key!("figure.safe.mark"),
+            Question::Possible => key!("figure.possible.mark"),
+            Question::Chosen => key!("figure.chosen.mark"),
+            Question::Forced => key!("figure.forced.mark"),
         }
     }
 

@@ -1,6 +1,6 @@
 // The time from an edit of a figure to its answers on screen.
 
-import { openApp } from "../support/app.mjs";
+import { openApp, openFigure8 } from "../support/app.mjs";
 import { report, withNewPage } from "./common.mjs";
 
 /** Figure 7, and the slowest of several thousand random grids of seven logs. */
@@ -27,8 +27,7 @@ function timeEdit(cell, grid) {
 export async function measureFigures(browser, baseURL) {
   const slowestMs = await withNewPage(browser, { baseURL }, async (page) => {
     await openApp(page, "?view=explore");
-    await page.getByTestId("practice-section").click();
-    await page.getByTestId("figures-8").click();
+    await openFigure8(page);
     let slowestMs = 0;
     for (const grid of GRIDS) {
       const editMs = await page.getByTestId("cell-1-1").evaluate(timeEdit, grid);

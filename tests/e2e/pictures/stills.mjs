@@ -4,6 +4,7 @@ import {
   expect,
   expectSearchStatus,
   openApp,
+  openFigure8,
   openModelChecker,
   openSettings,
   press,
@@ -240,7 +241,7 @@ async function beANode(page) {
 
 async function figure8(page, language) {
   await openPage(page, "?page=practice", STANDARD);
-  await page.getByTestId("figures-8").click();
+  await openFigure8(page);
   await expect(page.getByTestId("question-safe_prefix")).toContainText({ en: "Only index 1", zh: "只有" }[language]);
   await waitForStableLayout(page);
   return capture(page, page.locator(".workspace"));

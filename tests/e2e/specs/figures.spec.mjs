@@ -1,15 +1,10 @@
 // Figures of logs. The session's own tests cover their logic; these cover the fields over the cells.
 
-import { EXPLORE, expectText, openApp, press } from "../support/app.mjs";
+import { EXPLORE, expectText, openApp, openFigure8, press } from "../support/app.mjs";
 import { expect, test } from "../support/fixtures.mjs";
 
-async function openFigure8(page) {
-  await openApp(page, EXPLORE);
-  await page.getByTestId("practice-section").click();
-  await page.getByTestId("figures-8").click();
-}
-
 test("typing and pasting change the answers, and evidence leads back to the logs", async ({ page }) => {
+  await openApp(page, EXPLORE);
   await openFigure8(page);
   const safe = page.getByTestId("question-safe_prefix");
   await expectText(safe, "Only index 1");
@@ -34,6 +29,7 @@ test("typing and pasting change the answers, and evidence leads back to the logs
 });
 
 test("an exercise is answered by marking nodes, and survives a reload", async ({ page }) => {
+  await openApp(page, EXPLORE);
   await openFigure8(page);
   await page.getByTestId("question-electable").click();
   await page.getByTestId("figure-ask").click();

@@ -137,8 +137,7 @@ test("a lesson step that is opened from an article ends with the row's verdict",
 });
 
 test("the question on client histories draws its history", async ({ page }) => {
-  await openApp(page, "?page=practice");
-  await page.getByTestId("topic-histories").click();
+  await openApp(page, "?lesson=linearizability&step=5");
   await skipToQuestion(page);
   await expect(page.getByTestId("history-bar")).toHaveCount(4);
 });

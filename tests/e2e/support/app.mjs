@@ -120,6 +120,14 @@ export async function continueLesson(page) {
   await page.getByTestId("learn-continue").click();
 }
 
+/** Opens Figure 8 from the Practice page, and goes past its question to all answers. */
+export async function openFigure8(page) {
+  for (const testId of ["practice-section", "figures-8", "figure-reveal", "figure-all"]) {
+    // A button may appear where the last one was, and the app ignores a second click that follows so soon.
+    await page.getByTestId(testId).dispatchEvent("click");
+  }
+}
+
 /** Opens the program editor from the Practice page and returns its text area. */
 export async function openEditor(page) {
   await page.getByTestId("practice-section").click();

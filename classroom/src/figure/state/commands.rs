@@ -32,6 +32,11 @@ impl Controller<'_> {
                     self.open_figure(figure);
                 }
             }
+            FigureIntent::Pose(preset, question) => {
+                self.player.open_preset(preset);
+                self.adopt_document();
+                self.recognize_figure(Some(question.id()));
+            }
             FigureIntent::NewExercise(kind) => self.start_exercise(kind),
             FigureIntent::Ask => _ = self.update_figure(Figure::ask),
             FigureIntent::Mark(cell) => _ = self.update_figure(|figure| figure.mark(cell)),

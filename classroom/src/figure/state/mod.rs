@@ -41,6 +41,8 @@ pub enum FigureIntent {
     Play(Evidence),
     /// Returns from a run to the figure that it was started from.
     Back,
+    /// Opens the preset with this id as an exercise.
+    Pose(&'static str, Question),
     NewExercise(GridKind),
     /// Hides the answers, and asks the open question.
     Ask,

@@ -30,7 +30,7 @@ impl Figure {
     pub fn hint(&self) -> LocalizedMsg {
         match (&self.error, self.grid().kind()) {
             (Some(error), _) => error.reason.clone(),
-            _ if self.is_asking() => self.legend(),
+            _ if self.is_asking() => self.exercise.instructions().into(),
             (None, GridKind::Logs) => msg!("figure.edit_logs", legend = self.legend()),
             (None, GridKind::Acceptors) => msg!("figure.edit_acceptors", legend = self.legend()),
         }
@@ -55,7 +55,7 @@ impl Figure {
             .export(&figure.headline(), &note, lang)
     }
 
-    fn legend(&self) -> LocalizedMsg {
+    pub(crate) fn legend(&self) -> LocalizedMsg {
         match self.grid().kind() {
             GridKind::Logs => msg!("figure.legend.logs"),
             GridKind::Acceptors => msg!("figure.legend.acceptors"),

@@ -1,6 +1,7 @@
 //! The questions about a figure, at the top of the Check tab.
 
 use quorate_app::context::{AppContext, Button};
+use quorate_app::shell::sentence_separator;
 use quorate_app::widgets::{non_breaking, passage};
 use quorate_core::i18n::{render, render_capitalized};
 use quorate_core::ids::NodeId;
@@ -78,8 +79,10 @@ fn exercise(figure: &Figure, guess: &Guess, context: &AppContext) -> Html {
     html! {
         <>
             <h2>{ context.t(question.text()) }</h2>
-            { question.assumption().map(|text| html! { <p class="muted">{ context.t(text) }</p> }) }
-            { figure.exercise.instructions().map(|text| html! { <p>{ context.t(text) }</p> }) }
+            <p class="muted">
+                { render(&figure.legend(), context.lang) }{ sentence_separator(context.lang) }
+                { question.assumption().map(|text| context.t(text)) }
+            </p>
             <div class="figure-buttons">
                 if question == Question::Possible {
                     { check("figure-yes", Guess::Possible(true), key!("figure.guess.yes")) }

@@ -10,20 +10,14 @@ use yew::prelude::*;
 use super::{ListRow, heading, progress_heading};
 use crate::editor::state::ProgramIntent;
 use crate::extension::ClassroomSession as _;
-use crate::figure::GridKind;
 use crate::figure::state::{ACCEPTORS, FIGURE_7, FIGURE_8, FigureIntent};
+use crate::figure::{GridKind, Question};
 use crate::homework::state::progress::ProgressIntent;
 use crate::homework::state::task::TaskIntent;
+use crate::lesson;
 use crate::lesson::state::LearnIntent;
-use crate::lesson::{self, StepIndex};
 use crate::practice::PracticeTopic;
 use crate::practice::state::PracticeIntent;
-
-/// The step that asks whether a history is linearizable.
-const LINEARIZABILITY_QUESTION: &str = "linearizability/5";
-
-/// The lessons on topics that exams ask about.
-const EXAM_LESSONS: [&str; 3] = ["figure-8", "two-phase-commit", "joint-consensus"];
 
 pub(super) fn page(session: &Session, context: &AppContext) -> Html {
     html! {
@@ -71,53 +65,19 @@ fn be_a_node(context: &AppContext) -> Html {
 }
 
 fn exam_questions(context: &AppContext) -> Html {
-    let figures = [
-        (
-            "figures-7",
-            key!("figure.library.7"),
-            Intent::OpenPreset(FIGURE_7),
-        ),
-        (
-            "figures-8",
-            key!("figure.library.8"),
-            Intent::OpenPreset(FIGURE_8),
-        ),
-        (
-            "figures-paxos",
-            key!("paxos.name"),
-            Intent::OpenPreset(ACCEPTORS),
-        ),
-        (
-            "figures-exercise",
-            key!("figure.library.exercise"),
-            FigureIntent::NewExercise(GridKind::Logs).into(),
-        ),
-    ];
-    let lessons = lesson::all().iter().enumerate();
-    let lessons = lessons.filter(|(_, lesson)| EXAM_LESSONS.contains(&lesson.id.as_str()));
+    let pose = |id, label, preset, question| {
+        context.button(id, "", label, FigureIntent::Pose(preset, question).into())
+    };
+    let generated = FigureIntent::NewExercise(GridKind::Logs);
     html! {
         <section class="landing-card">
             <h3>{ context.t(key!("figure.library")) }</h3>
-            <p class="lead">{ context.t(key!("figure.offer")) }</p>
+            <p class="lead">{ context.t(key!("landing.practice.figures")) }</p>
             <p class="landing-buttons">
-                { for figures.map(|(id, label, intent)| context.button(id, "", label, intent)) }
-            </p>
-            <p class="lead">{ context.t(key!("landing.practice.topics")) }</p>
-            <p class="landing-buttons">
-                for (index, lesson) in lessons {
-                    <Button id={format!("topic-{}", lesson.id)}
-                        intent={Intent::from(LearnIntent::GoTo(StepIndex { lesson: index, step: 0 }))}>
-                        { lesson.title.in_lang(context.lang) }
-                    </Button>
-                }
-                if let Some(step) = StepIndex::from_name(LINEARIZABILITY_QUESTION) {
-                    { context.button(
-                        "topic-histories",
-                        "",
-                        key!("landing.practice.histories"),
-                        LearnIntent::GoTo(step).into(),
-                    ) }
-                }
+                { pose("figures-7", key!("figure.library.7"), FIGURE_7, Question::Electable) }
+                { pose("figures-8", key!("figure.library.8"), FIGURE_8, Question::Safe) }
+                { pose("figures-paxos", key!("paxos.name"), ACCEPTORS, Question::Chosen) }
+                { context.button("figures-exercise", "", key!("figure.library.exercise"), generated.into()) }
             </p>
         </section>
     }

@@ -225,3 +225,28 @@ fn log_that_was_left_unknown_comes_back_after_a_reload() {
     }
     assert_eq!(*figure(&user).grid(), logs(FIGURE_8));
 }
+
+#[test]
+fn exam_question_opens_without_its_answer_and_without_the_controls_of_a_run() {
+    for (preset, question) in [
+        ("raft-logs-figure-7", Question::Electable),
+        ("raft-logs-figure-8c", Question::Safe),
+        ("paxos-acceptors", Question::Chosen),
+    ] {
+        let mut user = open_with_query(&[("page", "practice")]);
+        send(&mut user, FigureIntent::Pose(preset, question));
+        let mut user = user.reload();
+        assert_eq!(figure(&user).headline(), question.text().into());
+        assert!(
+            user.session
+                .active_run()
+                .constraints()
+                .chrome
+                .controls
+                .is_some_and(<[_]>::is_empty)
+        );
+        let key = figure(&user).exercise.key();
+        send(&mut user, FigureIntent::Check(key));
+        assert_eq!(figure(&user).is_correct(), Some(true), "{preset}");
+    }
+}

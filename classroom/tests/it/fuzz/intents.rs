@@ -381,6 +381,7 @@ impl Generator<'_> {
             2 => Open(*self.pick(kind.questions())),
             3 => Play(self.pick(&evidence).clone()),
             2 => Back,
+            1 => Pose("raft-logs-figure-7", *self.pick(kind.questions())),
             3 => NewExercise(kind),
             1 => Ask,
             2 => Mark(cell),
