@@ -124,6 +124,32 @@ mod tests {
     }
 
     #[test]
+    fn rounds_that_the_browser_tests_play_have_every_drill() {
+        let path = concat!(
+            env!("CARGO_MANIFEST_DIR"),
+            "/../tests/e2e/support/screens.mjs"
+        );
+        let script = std::fs::read_to_string(path).unwrap();
+        let (_, rest) = script.split_once("const ROUNDS = ").unwrap();
+        let rounds: Vec<u32> = serde_json::from_str(rest.split(';').next().unwrap()).unwrap();
+        let mut missing = Vec::new();
+        for topic in PracticeTopic::ALL {
+            for drill in topic.drills() {
+                let has_drill = |seed: &u32| {
+                    let plan = QuestionRequest::new(topic, *seed, 0).plan();
+                    let key = |drill: &Drill| (drill.rule, drill.lesson, drill.is_hard);
+                    plan.iter().any(|(other, _)| key(other) == key(drill))
+                };
+                if !rounds.iter().any(has_drill) {
+                    let seeds: Vec<u32> = (0..20).filter(has_drill).collect();
+                    missing.push(format!("{}: add one of {seeds:?}", drill.rule.name));
+                }
+            }
+        }
+        assert!(missing.is_empty(), "{missing:#?}");
+    }
+
+    #[test]
     fn no_kind_repeats_while_another_remains() {
         let whole_topics = PracticeTopic::ALL.map(|topic| (topic, None));
         let lessons = PracticeTopic::ALL.into_iter().flat_map(|topic| {

@@ -159,12 +159,7 @@ impl Question {
             Endpoint::Node(node) => msg!("endpoint.node", node = node),
             Endpoint::Client(client) => msg!("endpoint.client", client = client),
         };
-        let message = record.message();
-        let mut prompt = (record.point.prompt?)(sender.clone());
-        if message.is_empty() {
-            // The rules read a tally. Without this remark, a student might add the sender to it.
-            prompt = msg!("practice.after_message", prompt = prompt);
-        }
+        let prompt = (record.point.prompt?)(sender.clone());
         let question = Question {
             decision,
             node: delivery.step.node,
@@ -173,7 +168,7 @@ impl Question {
             state: record.state(),
             prompt,
             message_title: msg!("practice.message", sender = sender, label = label),
-            message,
+            message: record.message(),
             choices: choices(delivery, record)?,
             record: record.clone(),
         };

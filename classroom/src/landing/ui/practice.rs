@@ -19,6 +19,9 @@ use crate::lesson::state::LearnIntent;
 use crate::practice::PracticeTopic;
 use crate::practice::state::PracticeIntent;
 
+/// Up to this lesson, the vote is that of the home screen.
+const LAST_LESSON_WITHOUT_ELECTIONS: &str = "partitions";
+
 pub(super) fn page(session: &Session, context: &AppContext) -> Html {
     html! {
         <>
@@ -48,17 +51,25 @@ pub(super) fn page(session: &Session, context: &AppContext) -> Html {
 }
 
 fn be_a_node(context: &AppContext) -> Html {
+    let first_vote = PracticeIntent::ReviewLesson(LAST_LESSON_WITHOUT_ELECTIONS);
+    let round = |topic: PracticeTopic| {
+        let label = match topic {
+            PracticeTopic::Vote => key!("play.elected_coordinator"),
+            _ => topic.name(),
+        };
+        html! {
+            <Button id={format!("practice-{}", topic.id())} intent={Intent::from(PracticeIntent::StartRound(topic))}>
+                { context.t(label) }
+            </Button>
+        }
+    };
     html! {
         <section class="landing-card">
             <h3>{ context.t(key!("play.title")) }</h3>
             <p class="lead">{ context.t(key!("play.description")) }</p>
             <p class="landing-buttons">
-                for topic in PracticeTopic::ALL {
-                    <Button id={format!("practice-{}", topic.id())}
-                        intent={Intent::from(PracticeIntent::StartRound(topic))}>
-                        { context.t(topic.name()) }
-                    </Button>
-                }
+                { context.button("practice-majority", "", PracticeTopic::Vote.name(), first_vote.into()) }
+                { for PracticeTopic::ALL.map(round) }
             </p>
         </section>
     }

@@ -18,6 +18,7 @@ use quorate_sim::scenario::file::LayoutName;
 use crate::activity::{Activity, RunState, Scene};
 use crate::extension::Controller;
 use crate::extension::jobs::{JobOutput, JobResult};
+use crate::landing::state::Page;
 use crate::lecture::state::SlideControls;
 use crate::practice::state::jobs::PracticeJob;
 use crate::practice::state::{Phase, Practice, PracticeIntent, Response, Round, Turn, results};
@@ -134,10 +135,16 @@ impl Controller<'_> {
         }
     }
 
-    /// Ends "Be a node". A round is replaced by a sandbox, and the browser's Back button resumes it.
+    /// Ends "Be a node". A round leads back to the Practice page, and the browser's Back button resumes it.
     fn leave_practice(&mut self) {
         match self.scene().practice().and_then(Practice::round) {
-            Some(round) => self.player.open_sandbox(round.topic.id()),
+            Some(round) => {
+                self.player.open_sandbox(round.topic.id());
+                self.adopt_document();
+                if self.player.view() != View::Present {
+                    self.open_page(Page::Practice.into());
+                }
+            }
             None => self.end_activity(),
         }
     }

@@ -25,6 +25,8 @@ pub(super) fn question(question: &Question, context: &AppContext) -> Html {
     let rules = question.record.checks.iter().map(|check| check.rule);
     html! {
         <>
+            // The rules then read a tally. Without this remark, a student might add the sender to it.
+            if question.message.is_empty() { <p class="muted">{ context.t(key!("practice.after_message")) }</p> }
             <div class="known-values">
                 { field_column(&msg!("play.your_state", node = question.node), &question.state, lang) }
                 { field_column(&question.message_title, &question.message, lang) }
