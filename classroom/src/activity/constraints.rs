@@ -11,7 +11,6 @@ use quorate_session::extension::{
 use quorate_session::playback::Stop;
 use quorate_session::{Hidden, Panel, Player, View};
 use quorate_sim::action::Action;
-use quorate_view::stage::Layers;
 
 use super::{Activity, Scene};
 use crate::figure::state::Mode;
@@ -36,7 +35,12 @@ impl Scene<'_> {
                     staging.hidden_layers_after_change()
                 }
                 Some(staging) => staging.hidden_layers(is_open),
-                None => Layers::default(),
+                // A trial shows no more than its lesson has introduced.
+                None => self
+                    .position
+                    .filter(|_| self.is_trial())
+                    .and_then(|end| end.staging())
+                    .map_or_default(Staging::hidden_layers_after_change),
             },
             // The articles draw such chains themselves.
             decides_phases: staging.is_some() || self.article_row().is_some(),

@@ -119,6 +119,14 @@ pub struct OpenPage {
     pub target: Option<&'static str>,
 }
 
+impl OpenPage {
+    /// The list of the lessons' exercises.
+    pub const EXERCISES: OpenPage = OpenPage {
+        page: Page::Practice,
+        target: Some("exercises"),
+    };
+}
+
 /// Reads a row of an article or the card of a system, from which a run can be opened.
 impl<'de> Deserialize<'de> for OpenPage {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<OpenPage, D::Error> {
@@ -158,6 +166,11 @@ impl Scene<'_> {
         self.opened_from.or(examples)
     }
 
+    /// Returns `true` during a lesson's exercise that was opened from the Practice page.
+    pub(crate) fn is_from_practice(self) -> bool {
+        self.position.is_some_and(|it| it.exercise.is_from_practice)
+    }
+
     /// Returns the section that the run's activity belongs to.
     fn section(self) -> SiteSection {
         match self.activity {
@@ -186,9 +199,11 @@ impl Classroom {
         if let Some(open) = self.page {
             return open.page.section();
         }
+        let scene = Scene::of(player.active_run());
         match player.view() {
+            _ if scene.is_from_practice() => SiteSection::Practice,
             View::Guided => SiteSection::Learn,
-            View::Explore | View::Present => Scene::of(player.active_run()).section(),
+            View::Explore | View::Present => scene.section(),
         }
     }
 }

@@ -287,6 +287,9 @@ impl Challenge {
     fn validate(&self) -> Result<(), LocalizedMsg> {
         check_scenario(&self.scenario)?;
         check_markup("/text", &self.text, MAX_CARD_LEN)?;
+        if !self.explanation.is_empty() {
+            check_markup("/explanation", &self.explanation, MAX_CARD_LEN)?;
+        }
         if let Some(hint) = &self.hint {
             check_markup("/hint", hint, MAX_CARD_LEN)?;
         }
@@ -315,6 +318,9 @@ impl Challenge {
 impl ParameterExercise {
     fn validate(&self) -> Result<(), LocalizedMsg> {
         check_markup("/text", &self.text, MAX_CARD_LEN)?;
+        if !self.explanation.is_empty() {
+            check_markup("/explanation", &self.explanation, MAX_CARD_LEN)?;
+        }
         for (index, setting) in self.settings.iter().enumerate() {
             let path = format!("/settings/{index}");
             check_plain_line(&format!("{path}/name"), &setting.name)?;

@@ -20,6 +20,9 @@ pub struct Challenge {
     /// How to reach the goal. It is shown only on request.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hint: Option<LocalizedString>,
+    /// Why the solution works, or why there is none. It takes the place of `text` once the challenge is done.
+    #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
+    pub explanation: LocalizedString,
     /// The scenario in which the challenge starts.
     #[serde(rename = "run")]
     pub scenario: Scenario,

@@ -26,6 +26,9 @@ pub struct ParameterExercise {
     pub trials: Vec<ParameterTrial>,
     /// The lexicographically smallest values that pass every trial.
     pub best: Vec<u32>,
+    /// Why those values work. It is shown once the learner has found them.
+    #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
+    pub explanation: LocalizedString,
 }
 
 /// A protocol parameter and its inclusive range.
@@ -92,15 +95,17 @@ pub(crate) const MAX_TRIAL_NODES: u32 = 9;
 impl ParameterExercise {
     /// Runs every trial with `values`, which has one entry per setting.
     pub fn run_trials(&self, values: &[u32]) -> Vec<ParameterTrialResult> {
-        let run_trial = |trial: &ParameterTrial| {
-            let mut scenario = trial.scenario.clone();
-            for (setting, value) in self.settings.iter().zip(values) {
-                let value = ParamValue::Number(*value);
-                scenario.set_param(&setting.param, value);
-            }
-            trial.evaluate(scenario)
-        };
-        self.trials.iter().map(run_trial).collect()
+        let run = |trial: &ParameterTrial| trial.evaluate(self.scenario(trial, values));
+        self.trials.iter().map(run).collect()
+    }
+
+    /// Returns the scenario of `trial`, in which the first settings have these `values`.
+    pub fn scenario(&self, trial: &ParameterTrial, values: &[u32]) -> Scenario {
+        let mut scenario = trial.scenario.clone();
+        for (setting, value) in self.settings.iter().zip(values) {
+            scenario.set_param(&setting.param, ParamValue::Number(*value));
+        }
+        scenario
     }
 }
 

@@ -15,7 +15,7 @@ use super::position::{Answer, CoursePosition, Cover};
 use crate::activity::{Activity, RunState};
 use crate::extension::Controller;
 
-use crate::landing::state::Page;
+use crate::landing::state::{OpenPage, Page};
 use crate::lecture::state::SlideControls;
 use crate::lesson;
 
@@ -97,6 +97,7 @@ impl Controller<'_> {
                     .filter(|position| position.step().is_none())
                 {
                     end.exercise.update(&end.lesson, intent);
+                    self.show_chosen_cluster();
                     self.record_place();
                 }
             }
@@ -139,6 +140,8 @@ impl Controller<'_> {
         } else if let Some(next) = position.next() {
             self.record_completion();
             self.go_to_step(next);
+        } else if position.exercise.is_from_practice {
+            self.open_page(OpenPage::EXERCISES);
         } else if self.player.embedded().is_none() {
             self.open_page(Page::Learn.into());
         }
@@ -208,6 +211,25 @@ impl Controller<'_> {
         self.player.close_comparison();
         self.player.active_run.clear_request_choice();
         self.player.active_run.clear_selection();
+        self.show_chosen_cluster();
+    }
+
+    /// Shows an idle cluster with the values that are chosen in a parameter exercise. Any other run could
+    /// contradict the verdict beside it.
+    fn show_chosen_cluster(&mut self) {
+        let end = self.scene().followed_position();
+        if let Some(end) = end.filter(|end| end.exercise.is_open)
+            && let Some(exercise) = &end.lesson.parameter_exercise
+            && let Some(trial) = exercise.trials.first()
+        {
+            let values = end.exercise.complete_values().unwrap_or_default();
+            let mut scenario = exercise.scenario(trial, &values);
+            scenario.schedule.clear();
+            if let Err(error) = self.continue_with(Document::new(scenario)) {
+                self.player.toasts.error(error);
+            }
+            self.player.active_run.pause();
+        }
     }
 
     /// Plays a trial as a tour, which does not pause at a violation. The exercise stays with it, as the way back.
@@ -232,6 +254,7 @@ impl Controller<'_> {
         };
         let start = CoursePosition::start(lesson).standalone();
         let mut end = start.at_step(start.slide_count());
+        end.exercise.is_from_practice = true;
         if end.lesson.challenge.is_some() {
             self.start_challenge_of(end, 0);
         } else {

@@ -29,12 +29,30 @@ pub struct ExerciseAnswers {
     pub is_checked: bool,
     /// The category chosen for each item so far, counted from 1.
     pub categories: Vec<usize>,
+    /// The student has come from the Practice page, and not from the lesson.
+    #[serde(default)]
+    pub is_from_practice: bool,
 }
 
 impl ExerciseAnswers {
     /// Returns a value for each setting, once all are chosen.
     pub fn complete_values(&self) -> Option<Vec<u32>> {
         self.values.iter().copied().collect()
+    }
+
+    /// Returns `true` if the student has submitted the best values, or put every item in its category.
+    pub fn solves(&self, lesson: &Lesson) -> bool {
+        match (&lesson.parameter_exercise, &lesson.classify_exercise) {
+            (Some(exercise), _) => {
+                self.is_checked && self.complete_values().as_ref() == Some(&exercise.best)
+            }
+            (_, Some(exercise)) => exercise
+                .items
+                .iter()
+                .map(|item| &item.kind)
+                .eq(&self.categories),
+            (None, None) => false,
+        }
     }
 
     /// Applies an intent. A click on something that `lesson` no longer offers has no effect.

@@ -390,19 +390,22 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
     let leads_to_overview = lesson.next.is_none() && props.position.next().is_none();
     let is_last =
         leads_to_overview && lesson.built_in_index().is_some() && !props.position.is_standalone;
+    // Until an exercise is solved, its own button is the filled one.
+    let is_unsolved = answers.is_open && !answers.solves(lesson);
+    let class = classes!("large", (!is_unsolved).then_some("primary"));
     let next_button = match &lesson.next {
         // A user-defined lesson names its successor explicitly.
         Some(next_url) => {
             let query = format!("?lesson={}", js_sys::encode_uri_component(next_url));
             let onclick = move |_: MouseEvent| url::navigate(&query);
             html! {
-                <button type="button" data-testid="learn-next" class="primary large" {onclick}>
+                <button type="button" data-testid="learn-next" {class} {onclick}>
                     { context.t(key!("learn.next_custom_lesson")) }
                 </button>
             }
         }
         None => html! {
-            <Button id="learn-next" class="primary large" intent={Intent::from(LearnIntent::Next)}>
+            <Button id="learn-next" {class} intent={Intent::from(LearnIntent::Next)}>
                 { next_label(&props.position, lang) }
             </Button>
         },
@@ -498,6 +501,7 @@ fn practiced_lesson_id(lesson: &Content<Lesson>) -> Option<&'static str> {
 fn next_label(end: &CoursePosition, lang: Lang) -> String {
     let label = match end.next() {
         Some(next) => msg!("learn.next_lesson", title = next.lesson.title.in_lang(lang)),
+        None if end.exercise.is_from_practice => msg!("exercise.to_practice"),
         None => msg!("learn.overview"),
     };
     render(&label, lang)

@@ -11,6 +11,8 @@ use quorate_core::{key, msg};
 use quorate_session::{Intent, Session};
 use yew::prelude::*;
 
+use crate::extension::ClassroomSession as _;
+use crate::landing::state::OpenPage;
 use crate::lesson::Challenge;
 use crate::lesson::exercise::challenge::{ActionCategory, ChallengeStatus};
 use crate::lesson::state::LearnIntent;
@@ -53,13 +55,29 @@ pub(crate) fn challenge_banner(
     let is_done = class == Some("done");
     let has_next = is_done && challenge.next.is_some();
     let hint = challenge.hint.as_ref().filter(|_| !is_done);
+    let is_explained = is_done && !challenge.explanation.is_empty();
+    let text = if is_explained {
+        &challenge.explanation
+    } else {
+        &challenge.text
+    };
+    let (leave_label, leave) = if session.scene().is_from_practice() {
+        (key!("exercise.to_practice"), OpenPage::EXERCISES.into())
+    } else {
+        (key!("exercise.leave"), LearnIntent::Return.into())
+    };
+    let leave_class = if is_done && !has_next {
+        "small primary"
+    } else {
+        "small quiet"
+    };
     html! {
         <p class={classes!("stage-caption", "challenge-banner", class)} data-testid="challenge">
-            <b>{ inline_passage(inline_markup(challenge.text.in_lang(context.lang))) }</b>
-            { hint.map(|hint| html! { <Hint key={hint.en.clone()} text={hint.clone()} /> }) }
             <span data-testid="challenge-feedback">
                 { feedback.map(|feedback| inline_passage(render(&feedback, context.lang).into())) }
             </span>
+            <b>{ inline_passage(inline_markup(text.in_lang(context.lang))) }</b>
+            { hint.map(|hint| html! { <Hint key={hint.en.clone()} text={hint.clone()} /> }) }
             if has_next {
                 { context.button(
                     "challenge-next",
@@ -84,12 +102,7 @@ pub(crate) fn challenge_banner(
                     Intent::from(LearnIntent::GiveUp),
                 ) }
             }
-            { context.button(
-                "challenge-leave",
-                "small quiet",
-                key!("exercise.leave"),
-                Intent::from(LearnIntent::Return),
-            ) }
+            { context.button("challenge-leave", leave_class, leave_label, leave) }
         </p>
     }
 }

@@ -96,7 +96,8 @@ pub(crate) fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
         }
     };
     let passed = !results.is_empty() && results.iter().all(|result| result.passed);
-    let feedback = match (passed, selected_values.as_ref() == Some(&exercise.best)) {
+    let is_solved = passed && selected_values.as_ref() == Some(&exercise.best);
+    let feedback = match (passed, is_solved) {
         (false, _) => context.t(key!("exercise.fails")),
         (true, false) => context.t(key!("exercise.works")),
         (true, true) => context.t(key!("exercise.best")),
@@ -105,15 +106,16 @@ pub(crate) fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
         <>
             <ul class="trials">{ for exercise.trials.iter().zip(results.iter()).map(trial_row) }</ul>
             <p data-testid="exercise-feedback" class={passed.then_some("success")}>{ feedback }</p>
+            if is_solved { <p>{ inline_markup(exercise.explanation.in_lang(lang)) }</p> }
         </>
     };
     html! {
         <div class="exercise" data-testid="exercise">
             { passage(html! { <p>{ inline_markup(exercise.text.in_lang(lang)) }</p> }) }
             { for exercise.settings.iter().enumerate().map(setting) }
-            <button type="button" class="outline" data-testid="exercise-check"
+            <button type="button" class="primary" data-testid="exercise-check" hidden={is_solved}
                 aria-disabled={(!ready).then_some("true")} {onclick}>
-                { context.t(key!("exercise.begin")) }
+                { context.t(key!("figure.check")) }
             </button>
             if !results.is_empty() { { passage(report) } }
         </div>

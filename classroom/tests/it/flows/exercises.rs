@@ -1,7 +1,7 @@
 //! Solving the lessons' exercises as a student does, in real time.
 
 use quorate_classroom::extension::ClassroomSession as _;
-use quorate_classroom::landing::state::Page;
+use quorate_classroom::landing::state::{OpenPage, Page, SiteSection};
 use quorate_classroom::lesson::exercise::challenge::{ActionCategory, ChallengeStatus};
 use quorate_classroom::lesson::state::LearnIntent;
 use quorate_classroom::lesson::state::exercise::ExerciseIntent;
@@ -252,6 +252,50 @@ fn failed_trial_plays_to_its_end_and_leads_back_to_the_exercise() {
         assert_eq!(
             (user.session.view(), answers(&user)),
             (View::Guided, before.clone())
+        );
+    }
+}
+
+/// Opens a lesson's parameter exercise from the Practice page, and submits these values.
+fn submit_values(user: &mut TestUser, lesson: usize, values: &[u32]) {
+    user.dispatch_learn(LearnIntent::StartExercise(lesson));
+    for (setting, &value) in values.iter().enumerate() {
+        user.dispatch_learn(LearnIntent::Exercise(ExerciseIntent::SetValue {
+            setting,
+            value,
+        }));
+    }
+    user.dispatch_learn(LearnIntent::Exercise(ExerciseIntent::Check));
+}
+
+#[test]
+fn parameter_exercise_stands_beside_an_idle_cluster_and_leads_back_to_practice() {
+    for (index, lesson) in lesson::all().iter().enumerate() {
+        let Some(exercise) = &lesson.parameter_exercise else {
+            continue;
+        };
+        let mut user = open_with_query(&[("page", "practice")]);
+        submit_values(&mut user, index, &exercise.best);
+        let mut user = user.reload();
+        let mut idle = exercise.scenario(&exercise.trials[0], &exercise.best);
+        idle.schedule.clear();
+        assert_eq!(user.session.active_run().run().scenario(), idle);
+        let section = user.session.classroom().section(&user.session);
+        assert_eq!(section, SiteSection::Practice);
+        user.dispatch_learn(LearnIntent::Next);
+        assert_eq!(user.session.classroom().page, Some(OpenPage::EXERCISES));
+    }
+}
+
+#[test]
+fn every_built_in_solution_is_explained() {
+    for lesson in lesson::all() {
+        let challenges = lesson.challenges().map(|it| &it.explanation);
+        let parameters = lesson.parameter_exercise.iter().map(|it| &it.explanation);
+        assert!(
+            challenges.chain(parameters).all(|text| !text.is_empty()),
+            "{}",
+            lesson.id
         );
     }
 }
