@@ -62,6 +62,7 @@ pub struct Classroom {
     pub grading: ClassGrading,
     pub(crate) place: CoursePlace,
     pub completed_lessons: CompletedSet,
+    pub solved_exercises: CompletedSet,
     pub solved_tasks: CompletedSet,
     /// Follows the challenge in the run with this id.
     pub(crate) challenge_grader: Option<(RunId, ChallengeGrader)>,
@@ -88,6 +89,7 @@ impl Classroom {
             grading: ClassGrading::default(),
             place: CoursePlace::load(&*storage),
             completed_lessons: CompletedSet::load(progress::LESSONS_KEY, &*storage),
+            solved_exercises: CompletedSet::load(progress::EXERCISES_KEY, &*storage),
             solved_tasks: CompletedSet::load(progress::TASKS_KEY, &*storage),
             challenge_grader: None,
             practice_jobs: RunningJobs::default(),

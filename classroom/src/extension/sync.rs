@@ -52,6 +52,7 @@ impl Controller<'_> {
         self.stay_within_challenge();
         has_changed |= self.arrive_at_stop();
         has_changed |= self.grade_challenge();
+        self.record_solved_exercise();
         // A page only ever covers a paused run.
         if self.player.active_run.is_playing() {
             self.classroom.page = None;

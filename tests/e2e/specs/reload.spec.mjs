@@ -88,7 +88,7 @@ test("a reload restores the lesson step and the challenge", SOAK, async ({ page 
 
   // A plain URL resumes the course.
   await page.goto("./");
-  await expectLessonStep(page, "partitions", 4);
+  await expectLessonStep(page, "even-cluster-sizes", 1);
 });
 
 test("a reload keeps an action that the page was too busy to show", async ({ page }) => {

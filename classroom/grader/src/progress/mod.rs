@@ -28,7 +28,7 @@ const FORMAT: &str = "quorate-progress";
 /// Version 1 has the lesson and task ids of pre-release versions.
 const VERSION: u32 = 2;
 
-/// The maximum number of lessons, of solved tasks and of programs.
+/// The maximum number of lessons, of solved exercises and tasks, and of programs.
 const MAX_IDS: usize = 500;
 
 /// The contents of a progress file.
@@ -41,6 +41,8 @@ pub struct StudentProgress {
     pub lessons: BTreeSet<String>,
     /// The lesson step to continue at, such as `even-cluster-sizes/2`.
     pub resume_at: Option<String>,
+    /// The ids of the lessons whose exercise is solved.
+    pub solved_exercises: BTreeSet<String>,
     /// The ids of the tasks that the app marks as solved. Grading ignores them.
     pub solved_tasks: BTreeSet<String>,
     /// The program for each task, by task id.
@@ -97,6 +99,7 @@ impl StudentProgress {
         }
         let mut progress: StudentProgress = serde_json::from_slice(bytes).map_err(damaged)?;
         check_ids("/lessons", progress.lessons.iter())?;
+        check_ids("/solved_exercises", progress.solved_exercises.iter())?;
         check_ids("/solved_tasks", progress.solved_tasks.iter())?;
         check_ids("/programs", progress.programs.keys())?;
         progress.student = progress.student.as_deref().and_then(normalize_name);
@@ -126,6 +129,7 @@ impl StudentProgress {
     ) -> Vec<ProgramConflict> {
         self.student = imported.student.or(self.student.take());
         self.lessons.extend(imported.lessons);
+        self.solved_exercises.extend(imported.solved_exercises);
         self.solved_tasks.extend(imported.solved_tasks);
         self.practice.merge(imported.practice);
         let position = |name: &Option<String>| name.as_deref().and_then(&find_step);

@@ -10,6 +10,7 @@ const EXAMPLE: &str = r#"{
   "student": "张三",
   "lessons": ["partitions", "replication"],
   "resume_at": "even-cluster-sizes/2",
+  "solved_exercises": ["majority"],
   "solved_tasks": ["durability"],
   "programs": {"durability": "x = 1\n"},
   "own_program": "y = 2\n",

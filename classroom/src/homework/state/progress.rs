@@ -1,4 +1,4 @@
-//! Course progress in browser storage: completed lessons, solved tasks and the step to resume
+//! Course progress in browser storage: completed lessons, solved exercises and tasks, and the step to resume
 //! at. Also collects these and the user's programs into a progress file, and merges such a file.
 
 use std::collections::BTreeSet;
@@ -14,6 +14,8 @@ use crate::practice::state::results;
 
 /// Storage key of the completed lessons.
 pub(crate) const LESSONS_KEY: &str = "quorate-completed-lessons";
+/// Storage key of the lessons whose exercise is solved.
+pub(crate) const EXERCISES_KEY: &str = "quorate-solved-exercises";
 /// Storage key of the solved programming tasks.
 pub(crate) const TASKS_KEY: &str = "quorate-solved-tasks";
 
@@ -88,6 +90,7 @@ pub(crate) fn collect(storage: &dyn Storage, programs: &ProgramStore) -> Student
         student: student(storage),
         lessons: CompletedSet::load(LESSONS_KEY, storage).ids,
         resume_at: storage.get(storage_keys::COURSE_POSITION_KEY),
+        solved_exercises: CompletedSet::load(EXERCISES_KEY, storage).ids,
         solved_tasks: CompletedSet::load(TASKS_KEY, storage).ids,
         programs: task_programs.collect(),
         own_program: programs.current(&ProgramSlot::Own),
@@ -125,6 +128,7 @@ pub(crate) fn import(
         (storage_keys::STUDENT_KEY, merged.student),
         (storage_keys::COURSE_POSITION_KEY, merged.resume_at),
         (LESSONS_KEY, Some(join_ids(&merged.lessons))),
+        (EXERCISES_KEY, Some(join_ids(&merged.solved_exercises))),
         (TASKS_KEY, Some(join_ids(&merged.solved_tasks))),
     ] {
         if let Some(value) = value {

@@ -79,6 +79,7 @@ fn summary(progress: &StudentProgress) -> LocalizedMsg {
     msg!(
         "progress.summary",
         lessons = progress.lessons.len() as u32,
+        exercises = progress.solved_exercises.len() as u32,
         tasks = progress.solved_tasks.len() as u32,
         programs = programs as u32
     )

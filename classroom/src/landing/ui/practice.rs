@@ -14,6 +14,7 @@ use crate::figure::state::{ACCEPTORS, FIGURE_7, FIGURE_8, FigureIntent};
 use crate::figure::{GridKind, Question};
 use crate::homework::state::progress::ProgressIntent;
 use crate::homework::state::task::TaskIntent;
+use crate::landing::state::OpenPage;
 use crate::lesson;
 use crate::lesson::state::LearnIntent;
 use crate::practice::PracticeTopic;
@@ -30,7 +31,7 @@ pub(super) fn page(session: &Session, context: &AppContext) -> Html {
                 <div>
                     { be_a_node(context) }
                     { exam_questions(context) }
-                    { exercises(context) }
+                    { exercises(session, context) }
                 </div>
                 <div>
                     { tasks(session, context) }
@@ -94,7 +95,8 @@ fn exam_questions(context: &AppContext) -> Html {
     }
 }
 
-fn exercises(context: &AppContext) -> Html {
+fn exercises(session: &Session, context: &AppContext) -> Html {
+    let solved = &session.classroom().solved_exercises;
     let lessons = lesson::all().iter().enumerate();
     let rows = lessons
         .filter(|(_, lesson)| lesson.has_exercise())
@@ -102,16 +104,18 @@ fn exercises(context: &AppContext) -> Html {
             let row = ListRow {
                 number: lesson.number.into(),
                 title: lesson.title.in_lang(context.lang),
+                is_done: solved.contains(&lesson.id),
                 ..ListRow::default()
             };
             let start = LearnIntent::StartExercise(index);
             row.render(format!("exercise-{}", lesson.id), start.into())
         });
+    let title = context.t(key!("landing.practice.exercises"));
     html! {
-        <section class="landing-card" data-testid="exercises">
-            <h3>{ context.t(key!("landing.practice.exercises")) }</h3>
+        <details class="landing-card list-row" id={OpenPage::EXERCISES.target} data-testid="exercises">
+            <summary>{ progress_heading(title, solved.count(), rows.clone().count(), context) }</summary>
             <ol>{ for rows }</ol>
-        </section>
+        </details>
     }
 }
 

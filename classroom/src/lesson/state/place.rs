@@ -7,8 +7,10 @@ use quorate_session::{Storage, View};
 use serde::{Deserialize, Serialize};
 
 use super::position::CoursePosition;
+use crate::activity::Scene;
 use crate::extension::{Classroom, Controller};
 use crate::homework::state::progress;
+use crate::lesson::exercise::challenge::ChallengeStatus;
 
 /// The position at which the student last worked in this tab. Storage has only steps of built-in lessons.
 #[derive(Clone, Serialize, Deserialize)]
@@ -44,9 +46,16 @@ impl Controller<'_> {
             .filter(|position| is_studying && !position.is_standalone)
     }
 
-    /// Moves the place to the position on screen, if the student is working on that.
+    /// Moves the place to the position on screen, if the student is working on that. From the end of a
+    /// completed lesson, the course continues with the next.
     pub(super) fn record_place(&mut self) {
-        if let Some(position) = self.studied_position().cloned() {
+        if let Some(shown) = self.studied_position() {
+            let is_finished = shown.step().is_none()
+                && self.classroom.completed_lessons.contains(&shown.lesson.id);
+            let position = shown
+                .next()
+                .filter(|_| is_finished)
+                .unwrap_or_else(|| shown.clone());
             progress::save_step(&position, &*self.classroom.storage);
             self.classroom.place = CoursePlace(position);
         }
@@ -72,6 +81,25 @@ impl Controller<'_> {
             self.classroom
                 .completed_lessons
                 .insert(&id, &*self.classroom.storage);
+        }
+    }
+
+    /// Counts the exercise of a built-in lesson once it is solved, unless that happens before an audience.
+    pub(crate) fn record_solved_exercise(&mut self) {
+        let scene = Scene::of(&self.player.active_run);
+        let status = scene.activity.challenge().map(|attempt| attempt.status());
+        let classroom = &mut *self.classroom;
+        if let Some(CoursePosition {
+            lesson, exercise, ..
+        }) = scene.position
+            && (matches!(status, Some(ChallengeStatus::Solved { .. })) || exercise.solves(lesson))
+            && lesson.built_in_index().is_some()
+            && self.player.view() != View::Present
+            && !classroom.solved_exercises.contains(&lesson.id)
+        {
+            classroom
+                .solved_exercises
+                .insert(&lesson.id, &*classroom.storage);
         }
     }
 

@@ -162,3 +162,15 @@ fn last_lesson_has_no_next_one() {
     user.dispatch_learn(LearnIntent::Next);
     assert_eq!(user.session.scene().position.unwrap().next(), None);
 }
+
+#[test]
+fn course_continues_with_the_next_lesson_once_one_is_finished() {
+    let mut user = open_with_query(&[]);
+    let step = lesson::all()[2].steps.len() - 1;
+    user.dispatch_learn(LearnIntent::GoTo(StepIndex { lesson: 2, step }));
+    user.dispatch_learn(LearnIntent::Next);
+    for tab in [user.open_tab(&[("page", "learn")]), user] {
+        let place = tab.session.classroom().course_place().built_in_step();
+        assert_eq!(place, Some(StepIndex { lesson: 3, step: 0 }));
+    }
+}

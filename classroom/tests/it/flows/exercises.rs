@@ -299,3 +299,28 @@ fn every_built_in_solution_is_explained() {
         );
     }
 }
+
+#[test]
+fn solved_exercises_are_recorded_and_an_older_progress_file_keeps_them() {
+    let (mut user, challenge) = open_challenge("majority", 1);
+    let solved =
+        |user: &TestUser| Vec::from_iter(user.session.classroom().progress().solved_exercises);
+    assert!(solved(&user).is_empty());
+    perform_solution(&mut user, &challenge, false);
+    await_verdict(&mut user);
+    submit_values(&mut user, 0, &[1]);
+    assert_eq!(solved(&user), ["majority"]);
+    submit_values(&mut user, 0, &[3]);
+
+    let older = r#"{"format": "quorate-progress", "version": 2, "lessons": ["paxos"]}"#;
+    user.open_file("progress.json", older);
+    let user = user.reload();
+    assert_eq!(solved(&user), ["majority", "replication"]);
+
+    let mut other = open_with_query(&[]);
+    other.open_file(
+        "progress.json",
+        &user.session.classroom().progress().to_json(),
+    );
+    assert_eq!(other.session.classroom().solved_exercises.count(), 2);
+}

@@ -45,12 +45,14 @@ impl Classroom {
 impl Controller<'_> {
     /// Handles a change of storage by another tab.
     pub(crate) fn on_storage_change(&mut self) {
-        self.classroom
-            .completed_lessons
-            .sync_from_storage(&*self.classroom.storage);
-        self.classroom
-            .solved_tasks
-            .sync_from_storage(&*self.classroom.storage);
+        let classroom = &mut *self.classroom;
+        for set in [
+            &mut classroom.completed_lessons,
+            &mut classroom.solved_exercises,
+            &mut classroom.solved_tasks,
+        ] {
+            set.sync_from_storage(&*classroom.storage);
+        }
         // Reloading an open lecture would discard the text that is being typed.
         if self.player.modal != dialogs::LECTURE_EDITOR {
             self.classroom.lectures.sync_from_storage();
