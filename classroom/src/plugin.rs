@@ -80,13 +80,13 @@ fn render(app: &App, outlet: Outlet, own: Html) -> Html {
                 { figure::ui::origin_bar(app) }
                 { homework::ui::check_caption(app) }
                 { own }
-                if app.session().is_at_conclusion() { { articles::ui::conclusion(app) } }
             </>
         },
         Outlet::Stage => figure::ui::stage(app).unwrap_or(own),
         Outlet::StageOverlay => figure::ui::log_inputs(app).unwrap_or_default(),
         Outlet::Cards => html! {
             <>
+                <>if app.session().is_at_conclusion() { { articles::ui::conclusion(app) } }</>
                 { lesson::ui::card(app) }
                 <>{ editor::ui::panel(app) }</>
                 <>{ lecture::ui::question_card(app) }</>
@@ -148,7 +148,6 @@ fn classes(session: &Session) -> Classes {
     classes!(
         figure,
         scene.origin.map(|_| "with-figure-origin"),
-        articles::ui::leads_back_to_article(session).then_some("with-article-return"),
         lecture::ui::shown_question(session).map(|_| "with-slide-question"),
         lecture::ui::has_question_column(session).then_some("with-question-column"),
         scene.activity.challenge().map(|_| "with-challenge"),

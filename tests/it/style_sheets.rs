@@ -40,3 +40,23 @@ fn has_selector_tests_only_static_elements() {
         assert!(lines.is_empty(), "{path} should use a class: {lines:#?}");
     }
 }
+
+/// The page grants the stage the height that it asks for. With less, its nodes shrink until they cannot be read.
+#[test]
+fn no_feature_limits_the_height_of_the_stage() {
+    let page = read("index.html");
+    let features = style_sheets(&page)
+        .into_iter()
+        .filter(|path| path.starts_with("classroom/"));
+    for path in features {
+        for rule in read(path).split('}') {
+            let (selector, declarations) = rule.rsplit_once('{').unwrap_or_default();
+            let is_about_stage = selector
+                .split([' ', ',', '(', ')'])
+                .any(|part| part == ".stage");
+            let is_limit =
+                declarations.contains("min-height") || declarations.contains("max-height");
+            assert!(!(is_about_stage && is_limit), "{path}: {rule}");
+        }
+    }
+}

@@ -8,7 +8,7 @@ use quorate_app::shell::sentence_separator;
 use quorate_app::widgets::icons::{Icon, outline_icon};
 use quorate_core::i18n::{Lang, TextKey, render};
 use quorate_core::{key, msg};
-use quorate_session::{Intent, Session, View};
+use quorate_session::{Intent, View};
 use yew::prelude::*;
 
 use super::state::OpenRun;
@@ -92,12 +92,6 @@ fn row_view(article: &Article, row: &'static Row, context: &AppContext) -> Html 
 fn diagram(row: &Row) -> Option<Html> {
     let (scenario, at, layout) = row.pictured_run()?;
     Some(html! { <Thumbnail scenario={Rc::new(scenario)} {at} {layout} /> })
-}
-
-/// Returns `true` if the way back leads to another page than the list of examples.
-pub(crate) fn leads_back_to_article(session: &Session) -> bool {
-    let way_back = session.scene().way_back(session);
-    way_back.is_some_and(|open| open.page != Page::Examples)
 }
 
 /// Renders the way back to the page from which the run was opened.
