@@ -63,7 +63,7 @@ impl App {
     pub(super) fn file_caption(&self) -> Html {
         let session = &self.session;
         // A presentation and an example show their captions in place of the status.
-        let has_own_row = session.view() != View::Present && !session.is_narrated();
+        let has_own_row = session.view() != View::Present && session.tour().is_none();
         let caption = has_own_row.then(|| session.caption());
         let Some(caption) = caption.flatten() else {
             return Html::default();

@@ -27,7 +27,7 @@ impl App {
         add("with-tour", session.tour().is_some());
         add(
             "narrated",
-            session.is_narrated() || self.presents_captions(),
+            session.tour().is_some() || self.presents_captions(),
         );
         if self.parent.is_some() {
             add("embedded", true);

@@ -77,10 +77,12 @@ impl App {
         self.session.view() == View::Present && !self.session.is_live_demo()
     }
 
-    /// Renders the current caption of a prepared run, or its name before the first.
+    /// Renders the current caption of a prepared run, or else its name, in a presentation or above the two
+    /// sentences of a comparison.
     pub(super) fn presented_caption(&self) -> Option<Html> {
         let session = &self.session;
-        if !self.presents_captions() {
+        let tours_comparison = session.tour().is_some() && session.active_run().second().is_some();
+        if !self.presents_captions() && !tours_comparison {
             return None;
         }
         let (name, caption) = (session.run_name(), session.caption());

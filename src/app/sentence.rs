@@ -63,7 +63,7 @@ impl App {
         }
         let narration = session.narration().map(|caption| {
             let (text, lang) = with_fallback(session.lang(), &caption.en, &caption.zh);
-            sentence.narrate(text.to_owned());
+            sentence.narrate(text.to_owned(), session.lang());
             Narration {
                 lang,
                 is_outdated: session.is_caption_outdated(),

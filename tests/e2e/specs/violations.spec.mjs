@@ -40,9 +40,10 @@ test.describe("the quorum register", () => {
 
   test("returns a stale read with R + W <= N, but not with R = W = 2", SOAK, async ({ page }) => {
     await playToViolation(page, "register-stale-read");
-    await expectText(page.getByTestId("status-body"), "B read x = 4, although A had already written x = 7");
+    await expectText(page.getByTestId("status-headline"), "Guarantee violated");
     await expectQuorumsIntersect(page, false);
     await openProperties(page);
+    await expectText(page.locator(".full-status"), "B read x = 4, although A had already written x = 7");
     const conflictingOperations = page.locator('[data-testid=history-row][data-conflict=""]');
     await expect(conflictingOperations).toHaveCount(2);
     // A response links to the message that carried it.

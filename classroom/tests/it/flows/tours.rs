@@ -6,13 +6,16 @@ use quorate_classroom::landing::featured::FEATURED;
 use quorate_classroom::landing::state::Page;
 use quorate_classroom::library::state::LibraryIntent;
 use quorate_classroom::systems::{RealSystem, SYSTEMS};
+use quorate_core::i18n::Lang;
 use quorate_core::ids::{Micros, NodeId};
+use quorate_protocol_api::host::NodeStatus;
 use quorate_session::active_run::sandbox;
 use quorate_session::share::{ShareIntent, ShareTab};
 use quorate_session::{Intent, Pane, Session, Tool, View};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::ScenarioFile;
 use quorate_test_support::{all_scenarios, par_map};
+use quorate_view::playback::pace::reading_ms;
 use quorate_view::stage::Layer;
 
 use super::user::{MS_PER_CLOCK_READING, TestUser, open_url, open_with_query};
@@ -40,17 +43,10 @@ fn check_tour(user: &mut TestUser, file: &ScenarioFile) {
     let name = user.session.run_name();
     assert_eq!(user.session.shown_panel(false), None, "{name}");
     let mut texts: Vec<&String> = file.captions.iter().map(|caption| &caption.en).collect();
-    // The description stands in until the first caption.
-    if file
-        .captions
-        .first()
-        .is_none_or(|first| first.at > Micros::ZERO)
-    {
-        texts.insert(
-            0,
-            &file.description.as_ref().expect("the run is described").en,
-        );
+    if texts.is_empty() {
+        texts.push(&file.description.as_ref().expect("the run is described").en);
     }
+    let last_text = texts.last().copied();
     // As in the app, the probe must not finish in one frame. For a blockchain, that would take seconds.
     MS_PER_CLOCK_READING.set(4.0);
     let mut total_ms = 0.0;
@@ -63,7 +59,9 @@ fn check_tour(user: &mut TestUser, file: &ScenarioFile) {
         assert!(stays || shown_ms >= MIN_CAPTION_MS, "{name}: {expected}");
         total_ms += shown_ms;
     }
+    total_ms += user.wait_for("the end", |session| !session.active_run().is_playing());
     MS_PER_CLOCK_READING.set(0.0);
+    assert_eq!(text(&user.session).as_ref(), last_text, "{name}");
     let end = file.expect.as_ref().expect("the run has an end").until;
     assert_eq!(user.now(), end, "{name}");
     assert!(user.session.is_at_conclusion(), "{name}");
@@ -182,28 +180,43 @@ fn run_has_the_chain_of_phases_if_it_is_opened_from_an_article() {
 }
 
 #[test]
-fn violation_replaces_the_caption_and_heads_the_next_one() {
+fn violation_is_a_tag_beside_the_caption_until_the_user_acts() {
     let mut user = open(Intent::OpenPreset("vote-half-quorum"));
     let is_alarm = |session: &Session| session.sentence(Pane::First).is_some_and(|it| it.is_alarm);
-    user.wait_for("the violation", |session| {
-        assert_eq!(session.narration().is_none(), is_alarm(session));
-        is_alarm(session)
-    });
-    user.wait_for("the conclusion", |session| session.is_at_conclusion());
-    let caption = user.session.narration().expect("a caption follows").en;
+    user.wait_for("the violation", is_alarm);
+    let caption = user.session.narration().expect("the caption stays").en;
     let mut sentence = user.session.sentence(Pane::First).unwrap();
-    sentence.narrate(caption);
-    let lines = sentence.text.lines;
-    assert!(
-        lines[0].headline.starts_with("Guarantee violated"),
-        "{lines:?}"
+    sentence.narrate(caption.clone(), Lang::En);
+    let line = &sentence.text.lines[0];
+    assert_eq!(
+        (&*line.headline, &line.body),
+        ("Guarantee violated", &caption)
     );
-    assert!(lines[0].body.contains("This is split brain"), "{lines:?}");
+    assert!(!sentence.is_alarm);
 
-    user.dispatch(Intent::LeaveTour);
+    user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(3))));
     assert_eq!(user.session.narration(), None);
-    user.dispatch(Intent::OpenPreset("vote-three-nodes"));
-    assert_eq!(user.session.narration(), None, "it has no captions");
+    assert!(is_alarm(&user.session));
+}
+
+#[test]
+fn example_without_captions_has_the_status_between_its_start_and_its_end() {
+    let mut user = open(Intent::OpenPreset("vote-three-nodes"));
+    let description = user.session.narration().expect("it opens with words").en;
+    let waited_ms = user.wait_for("playback", |session| session.narration().is_none());
+    assert!(waited_ms >= reading_ms(&description));
+    user.wait_for("the conclusion", |session| {
+        assert_eq!(session.narration().is_some(), session.is_at_conclusion());
+        session.is_at_conclusion()
+    });
+}
+
+#[test]
+fn actions_at_time_zero_are_on_the_stage_with_the_first_caption() {
+    let mut user = open(Intent::OpenPreset("paxos-second-proposer"));
+    user.wait_ms(200.0);
+    assert_eq!(user.now(), Micros::ZERO);
+    assert_eq!(user.node_status(2), NodeStatus::Down);
 }
 
 #[test]

@@ -7,13 +7,13 @@
 use quorate_core::i18n::with_fallback;
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
-use quorate_run::BranchId;
+use quorate_run::{BranchId, Deadline};
 use quorate_sim::scenario::file::Caption;
 use quorate_view::playback::pace::reading_ms;
 use serde::{Deserialize, Serialize};
 
-use super::Stop;
 use super::speed::Speed;
+use super::{FRAME_BUDGET_MS, Stop};
 use crate::{ActiveRun, Edit, Player, Seek, View};
 
 #[derive(Clone, Copy, Serialize, Deserialize)]
@@ -115,20 +115,24 @@ impl Player {
         Some(Stop::at(self.tour()?.end))
     }
 
-    /// Plays one frame of a tour. Returns `true` if the user has left it.
+    /// Plays one frame of a tour. Returns `true` if the user has left it, or the run has just left its start.
     pub(crate) fn advance_tour(&mut self, mut tour: Tour, frame_ms: f64) -> bool {
         // The user has pressed Play at the conclusion.
         if self.is_at_conclusion() {
             self.leave_tour();
             return true;
         }
+        let before = self.active_run.now();
         let speed = self.speed_control().speed;
         let is_reading = speed != Speed::Max && tour.waited_ms < self.reading_ms();
         if is_reading {
             tour.waited_ms += frame_ms * speed.factor();
+            // The first caption may describe actions at time zero, which opening the run has not performed.
+            let active = &mut self.active_run;
+            active.advance_until(before, Deadline::after(FRAME_BUDGET_MS, self.clock));
+            active.update_in_flight();
         } else {
             let stop = self.tour_stop();
-            let before = self.active_run.now();
             let active = &mut self.active_run;
             self.playback.advance(active, stop, frame_ms, self.clock);
             if active.now() >= tour.end {
@@ -139,16 +143,14 @@ impl Player {
             }
         }
         self.active_run.set_tour(Some(tour));
-        false
+        before == Micros::ZERO && self.active_run.now() > before
     }
 
     /// Returns the time needed to read the text that appears exactly at the cursor.
     fn reading_ms(&self) -> f64 {
         let now = self.active_run.now();
-        let mut captions = self.active_run.file_captions().iter();
-        match captions.rfind(|caption| caption.at == now) {
-            Some(Caption { en, zh, .. }) => reading_ms(with_fallback(self.lang(), en, zh).0),
-            // The description stays on screen, so the run need not wait until it has been read.
+        match self.caption().filter(|caption| caption.at == now) {
+            Some(Caption { en, zh, .. }) => reading_ms(with_fallback(self.lang(), &en, &zh).0),
             None if now == Micros::ZERO => reading_ms(""),
             None => 0.0,
         }

@@ -134,14 +134,19 @@ impl Player {
         Narrator::of_focused(&self.active_run, &self.presets)
     }
 
-    /// Returns the caption to show at the cursor. During a tour, the scenario's description is
-    /// shown if there is no caption.
+    /// Returns the caption to show at the cursor. A tour without captions opens and ends with the scenario's
+    /// description.
     pub fn caption(&self) -> Option<Caption> {
+        let active = &self.active_run;
         self.narrator().caption(self.view).or_else(|| {
-            self.tour()?;
+            let at = active.now();
+            let is_at_either_end = at >= self.tour()?.end || at == Micros::ZERO;
             let LocalizedString { en, zh } = self.narrator().summary()?.clone();
-            let at = Micros::ZERO;
-            Some(Caption { at, en, zh })
+            (is_at_either_end && active.file_captions().is_empty()).then_some(Caption {
+                at,
+                en,
+                zh,
+            })
         })
     }
 

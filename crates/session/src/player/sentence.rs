@@ -1,6 +1,6 @@
 //! The sentence above the stage.
 
-use quorate_core::i18n::{render, t};
+use quorate_core::i18n::{Lang, render, t};
 use quorate_core::{key, msg};
 use quorate_protocol_api::quorum::majority;
 use quorate_sim::scenario::file::Caption;
@@ -25,19 +25,17 @@ pub struct Sentence {
 }
 
 impl Sentence {
-    /// Replaces the text with a caption. An alarm keeps the headline that names the violation.
-    pub fn narrate(&mut self, caption: String) {
-        let is_violation = |line: &LineText| self.is_alarm && line.severity == Severity::Violation;
-        let alarm = std::mem::take(&mut self.text.lines)
-            .into_iter()
-            .find(is_violation);
-        let (severity, headline) = alarm.map_or((Severity::Neutral, String::new()), |line| {
-            (line.severity, line.headline)
-        });
+    /// Replaces the text with a caption. An alarm shrinks to a tag before it.
+    pub fn narrate(&mut self, caption: String, lang: Lang) {
+        let (severity, tag) = if std::mem::take(&mut self.is_alarm) {
+            (Severity::Violation, t(lang, key!("tour.violated")))
+        } else {
+            (Severity::Neutral, "")
+        };
         self.text = StatusText {
             lines: vec![LineText {
                 severity,
-                headline,
+                headline: tag.to_owned(),
                 body: caption,
             }],
             remarks: None,
@@ -118,21 +116,10 @@ impl Player {
             .collect()
     }
 
-    /// Returns `true` if captions are shown in place of the status sentence. That happens during the tour of
-    /// an example that has captions, unless it is compared with another run.
-    pub fn is_narrated(&self) -> bool {
-        let active = &self.active_run;
-        self.tour().is_some() && !active.file_captions().is_empty() && active.second().is_none()
-    }
-
-    /// Returns the caption that replaces the sentence, unless a violation has happened since it appeared.
+    /// Returns the caption that replaces the sentence during a tour. Compared clusters keep their sentences.
     pub fn narration(&self) -> Option<Caption> {
-        let caption = self.is_narrated().then(|| self.caption())??;
-        let properties = self.active_run.panels().properties.iter();
-        let mut violations = properties.filter_map(|state| state.violated_at);
-        violations
-            .all(|violation| violation.at <= caption.at)
-            .then_some(caption)
+        let is_narrated = self.tour().is_some() && self.active_run.second().is_none();
+        is_narrated.then(|| self.caption())?
     }
 
     /// Returns `true` while the first thing that has happened in the default sandbox is an undecided write.
