@@ -8,8 +8,8 @@ import {
   expectPartitions,
   expectPressed,
   expectText,
+  findSandbox,
   openApp,
-  openExample,
   press,
   setMaxSpeed,
   submitField,
@@ -122,7 +122,7 @@ test("a phone in landscape scrolls to the end of the stage, despite captions or 
   }
 
   await openApp(page, EXPLORE);
-  await openExample(page, "sharded");
+  await findSandbox(page, "sharded");
   await page.getByTestId("panel-close").click();
   await expectEndOfStage("every key has a quorum");
   await page.setViewportSize(LAPTOP);

@@ -9,8 +9,8 @@ import {
   expectPaused,
   expectText,
   expectVerdict,
+  findSandbox,
   openApp,
-  openExample,
   press,
   readRun,
   setMaxSpeed,
@@ -109,7 +109,7 @@ test("a lesson can be resumed after changing its run or opening another", SOAK, 
   await expectNodeState(page, 2, "up");
   await expectLessonStep(page, "partitions", 1);
 
-  await openExample(page, "peer");
+  await findSandbox(page, "peer", "Peers");
   await page.getByTestId("write-A").click();
   await expect(page.getByTestId("about-title")).toBeVisible();
   await setMaxSpeed(page);

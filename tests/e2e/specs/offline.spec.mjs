@@ -3,6 +3,7 @@
 import {
   expectSearchStatus,
   expectVerdict,
+  findSandbox,
   openApp,
   openExample,
   openModelChecker,
@@ -26,7 +27,7 @@ const expectVersion = (page, version) => expect(page.locator("html")).toHaveAttr
 const readControllerUrl = (page) => page.evaluate(() => navigator.serviceWorker.controller.scriptURL);
 
 async function commitWrite(page) {
-  await openExample(page, "peer");
+  await findSandbox(page, "peer", "Peers");
   await page.getByTestId("write-A").click();
   await setMaxSpeed(page);
   await expectVerdict(page, "committed");

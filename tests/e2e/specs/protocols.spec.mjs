@@ -5,6 +5,7 @@ import {
   expectNodeState,
   expectRun,
   expectText,
+  findSandbox,
   openApp,
   openExample,
   openProperties,
@@ -22,7 +23,7 @@ const historyRows = (page, outcome) => page.locator(`[data-testid=history-row][d
 
 test("Raft handles a forced timeout, a leadership transfer and client requests", SOAK, async ({ page }) => {
   await openApp(page);
-  await openExample(page, "raft");
+  await findSandbox(page, "raft");
   await pause(page);
   const selectedNodeRole = page.getByTestId("role");
   await press(page, "Home", "2");

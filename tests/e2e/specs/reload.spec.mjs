@@ -10,8 +10,8 @@ import {
   expectPlaying,
   expectPressed,
   expectText,
+  findSandbox,
   openApp,
-  openExample,
   openPaused,
   openSettings,
   press,
@@ -52,7 +52,7 @@ test("a reload restores branches, view settings, selection and undo history", as
 
   // A playing run keeps playing.
   await speed.selectOption({ index: 4 });
-  await openExample(page, "raft");
+  await findSandbox(page, "raft");
   const playing = await waitForRun(page, ({ step }) => step > 10);
   const title = await readText(page.getByTestId("about-title"));
   await page.reload();

@@ -111,7 +111,7 @@ for (const { name, details, viewports, axe } of TIERS) {
         await checkState(page, section, LAPTOP, colorScheme);
       }
       await openExamples(page);
-      await page.getByTestId("examples-raft").locator("summary").click();
+      await page.getByTestId("examples-raft").locator("> summary").click();
       await checkState(page, "the examples", LAPTOP, "light");
     });
 

@@ -1,14 +1,22 @@
 // Choosing a key, losing a shard, adding the spare and changing the selection policy, without a file.
 
 import { expectAccessible } from "../support/accessibility.mjs";
-import { EXPLORE, expectPressed, expectVerdict, openApp, openExample, setMaxSpeed } from "../support/app.mjs";
+import {
+  EXPLORE,
+  expectPressed,
+  expectVerdict,
+  findSandbox,
+  openApp,
+  openExample,
+  setMaxSpeed,
+} from "../support/app.mjs";
 import { expect, test } from "../support/fixtures.mjs";
 
 const keysOf = (page, node) => page.getByTestId(`node-${node}`).locator(".node-keys");
 
 test("the spare takes over its keys, and a lost shard blocks only its own", async ({ page }) => {
   await openApp(page, EXPLORE);
-  await openExample(page, "sharded");
+  await findSandbox(page, "sharded");
   await setMaxSpeed(page);
   await page.getByTestId("key-w").click();
   await expectPressed(page, "key-w");

@@ -12,8 +12,8 @@ import {
   expectRun,
   expectText,
   expectVerdict,
+  findSandbox,
   openApp,
-  openExample,
   openPaused,
   openScenario,
   pause,
@@ -119,7 +119,7 @@ test("a link contains all branches or only the current one", SOAK, async ({ page
   await expect(recipient.getByTestId("branches")).toHaveCount(0);
 
   // Returning from another run restores the branches too.
-  await openExample(page, "peer");
+  await findSandbox(page, "peer", "Peers");
   await page.getByTestId("notice-action").click();
   await expectCurrentBranch(page, 1);
 });

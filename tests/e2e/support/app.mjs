@@ -110,8 +110,19 @@ export async function openExamples(page) {
 export async function openExample(page, id) {
   await openExamples(page);
   const run = page.getByTestId(`preset-${id}`);
-  await page.locator("details", { has: run }).locator("summary").click();
+  await run.waitFor({ state: "attached" });
+  for (const fold of await page.locator("details", { has: run }).all()) {
+    if ((await fold.getAttribute("open")) === null) await fold.locator("> summary").click();
+  }
   await run.click();
+}
+
+/** Opens a protocol's sandbox as the search offers it. The `query` must find the preset with this `id`. */
+export async function findSandbox(page, id, query = id) {
+  await openExamples(page);
+  await page.getByTestId("examples-search").click();
+  await page.getByTestId("library-search").fill(query);
+  await page.getByTestId(`found-preset-${id}`).click();
 }
 
 /** Returns to the current lesson through the Learn page. */

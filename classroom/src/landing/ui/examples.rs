@@ -60,33 +60,46 @@ fn card(example: &FeaturedExample, presets: &Presets, context: &AppContext) -> O
     })
 }
 
-/// Renders a protocol's runs: the plain ones first, and its known failures last.
+/// Renders a protocol's examples: those with captions, and then a fold with the others. Known failures
+/// come last in both.
 fn protocol(group: &PresetGroup, context: &AppContext) -> Html {
     // The textbook figures are exam questions, and have their home in another section.
-    let scenarios = group
+    let mut runs: Vec<&Preset> = group
         .scenarios
         .iter()
-        .filter(|preset| !sandbox::is_given_state(&preset.scenario));
-    let mut runs: Vec<&Preset> = group.defaults.iter().chain(scenarios).collect();
+        .filter(|preset| !sandbox::is_given_state(&preset.scenario))
+        .collect();
     runs.sort_by_key(|preset| preset.is_known_failure);
     let count = msg!("landing.examples.count", n = runs.len() as u32);
+    let (narrated, others): (Vec<_>, Vec<_>) = runs.into_iter().partition(|it| it.has_captions());
     html! {
         <details key={group.protocol} class="list-row" data-testid={format!("examples-{}", group.protocol)}>
             <summary><span>{ context.t(group.name) }</span><small>{ render(&count, context.lang) }</small></summary>
-            <ul>
-                for preset in runs {
-                    <li key={preset.id}>
-                        <Button id={format!("preset-{}", preset.id)} class="preset"
-                            intent={Intent::OpenPreset(preset.id)}
-                            hint={preset.description.in_lang(context.lang).to_owned()}>
-                            <span>{ preset.name.in_lang(context.lang) }</span>
-                            if preset.is_known_failure {
-                                <small class="pill danger">{ context.t(key!("landing.examples.failure")) }</small>
-                            }
-                        </Button>
-                    </li>
-                }
-            </ul>
+            if !narrated.is_empty() { { run_list(&narrated, context) } }
+            if !others.is_empty() {
+                <details class="list-row more-runs" open={narrated.is_empty()}>
+                    <summary><span>{ context.t(key!("landing.examples.more")) }</span></summary>
+                    { run_list(&others, context) }
+                </details>
+            }
         </details>
+    }
+}
+
+fn run_list(runs: &[&Preset], context: &AppContext) -> Html {
+    html! {
+        <ul>
+            for preset in runs {
+                <li key={preset.id}>
+                    <Button id={format!("preset-{}", preset.id)} class="preset" intent={Intent::OpenPreset(preset.id)}
+                        hint={preset.description.in_lang(context.lang).to_owned()}>
+                        <span>{ preset.name.in_lang(context.lang) }</span>
+                        if preset.is_known_failure {
+                            <small class="pill danger">{ context.t(key!("landing.examples.failure")) }</small>
+                        }
+                    </Button>
+                </li>
+            }
+        </ul>
     }
 }

@@ -34,6 +34,14 @@ pub struct Preset {
     pub file: Option<Rc<ScenarioFile>>,
 }
 
+impl Preset {
+    pub fn has_captions(&self) -> bool {
+        self.file
+            .as_ref()
+            .is_some_and(|file| !file.captions.is_empty())
+    }
+}
+
 /// The presets of one protocol.
 #[derive(Clone, PartialEq)]
 pub struct PresetGroup {
