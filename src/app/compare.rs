@@ -108,7 +108,7 @@ pub(crate) fn describe_differences(
                     &msg!("compare.param", name = param.name, value = value),
                     lang,
                 ));
-            } else if protocol.name == other.name {
+            } else if value != t(lang, protocol.name) {
                 // The mode comes first, as in the protocol picker.
                 parts.insert(0, value);
             }

@@ -29,7 +29,7 @@ pub(crate) fn protocol_menu(
     let is_running = |choice: &ProtocolChoice| choice.matches(running.id, running.preset);
     let current = choices.iter().copied().find(is_running);
     let name = current
-        .filter(|choice| choice.preset.is_some())
+        .filter(|choice| choice.name() != choice.protocol.name)
         .map_or(running.name, ProtocolChoice::name);
     let (more, main): (Vec<_>, Vec<_>) = choices
         .into_iter()

@@ -182,6 +182,10 @@ pub(super) fn shared_info(protocol: &impl Inspect, config: &Config) -> ProtocolI
         Mode::Leaderless => key!("vote.description.leaderless"),
     };
     ProtocolInfo {
+        name: match config.threshold {
+            Threshold::All => key!("vote.name.unanimous"),
+            _ => DEFINITION.name,
+        },
         simplifications: if has_leader {
             &[
                 key!("vote.simplified.primary_coordinates"),
