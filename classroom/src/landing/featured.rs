@@ -14,11 +14,9 @@ pub static FEATURED: LazyLock<Vec<FeaturedExample>> =
 #[derive(Deserialize, PartialEq, Debug)]
 #[serde(deny_unknown_fields)]
 pub struct FeaturedExample {
-    /// The id of a built-in scenario.
+    /// The id of a built-in scenario, whose title is that of the card.
     pub example: String,
     /// The moment that the card's picture shows.
     pub picture_at: Micros,
-    /// The idea, in two or three words.
-    pub title: LocalizedString,
     pub summary: LocalizedString,
 }

@@ -53,7 +53,7 @@ fn card(example: &FeaturedExample, presets: &Presets, context: &AppContext) -> O
             <Button id={format!("featured-{}", preset.id)} intent={Intent::OpenPreset(preset.id)}>
                 <Thumbnail scenario={preset.scenario.clone()} at={example.picture_at}
                     layout={preset.layout.unwrap_or_default()} />
-                <b>{ example.title.in_lang(context.lang) }</b>
+                <b>{ preset.name.in_lang(context.lang) }</b>
                 <span>{ example.summary.in_lang(context.lang) }</span>
             </Button>
         </li>
