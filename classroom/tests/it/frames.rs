@@ -1,5 +1,5 @@
 //! Records what each frame of the course says, so that a change to the visualizer shows its effect on
-//! the lessons and the lectures. A *frame* is a screen at which playback rests.
+//! the lessons, the lectures and the examples. A *frame* is a screen at which playback rests.
 //!
 //! `UPDATE_EXPECT=1 cargo test -p quorate-classroom frames` rewrites the files in `tests/transcripts`.
 
@@ -12,9 +12,10 @@ use quorate_classroom::lesson::state::LearnIntent;
 use quorate_classroom::lesson::state::step::CardContent;
 use quorate_classroom::lesson::{self, Lesson, LessonStep};
 use quorate_core::i18n::{Lang, format_duration, render};
-use quorate_session::{PresentIntent, Session};
+use quorate_session::files::FilesIntent;
+use quorate_session::{Intent, PresentIntent, Session};
 use quorate_session_harness::screen::ScreenReader;
-use quorate_test_support::{list_repo_dir, par_map};
+use quorate_test_support::{all_scenarios, list_repo_dir, par_map, read_repo_file};
 
 use crate::flows::student::Student as _;
 use crate::flows::user::{TestUser, open_with_query};
@@ -133,6 +134,35 @@ fn record_lecture(built_in: &BuiltInLecture) -> String {
     transcript
 }
 
+/// Records the picture of each caption, unless the example has none.
+fn record_example(id: &str) -> String {
+    let json = read_repo_file(format!("static/scenarios/{id}.json"));
+    let mut user = open_with_query(&[]);
+    let open = FilesIntent::Read("example.json".into(), json.as_bytes().into());
+    user.dispatch(Intent::Files(open));
+    let captions = user.session.active_run().file_captions().to_vec();
+    if captions.is_empty() {
+        return String::new();
+    }
+    user.dispatch(Intent::Panel(None));
+    let mut transcript = format!("# {id}\n");
+    for caption in captions {
+        // Playback pauses at a violation.
+        while user.now() < caption.at {
+            user.dispatch(Intent::Play(true));
+            user.wait_for("the caption", |session| {
+                session.active_run().now() >= caption.at || !session.active_run().is_playing()
+            });
+        }
+        user.dispatch(Intent::Play(false));
+        user.dispatch(Intent::GoToTime(caption.at));
+        settle(&mut user);
+        transcript += &heading(&user.session, &caption.en);
+        transcript += &ScreenReader::default().read_frame(&user.session);
+    }
+    transcript
+}
+
 fn transcript_path(name: &str) -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join(format!("tests/transcripts/{name}.txt"))
 }
@@ -149,9 +179,15 @@ fn lessons_match_their_transcripts() {
     }
     let files = list_repo_dir("classroom/tests/transcripts");
     assert!(
-        files.len() <= ids.len() + built_in::all().len(),
-        "a transcript has no lesson or lecture"
+        files.len() <= ids.len() + built_in::all().len() + 1,
+        "a transcript is not that of a lesson, a lecture or the examples"
     );
+}
+
+#[test]
+fn examples_match_their_transcript() {
+    let transcripts = par_map(all_scenarios(), |entry| record_example(entry.id));
+    expect_file![transcript_path("examples")].assert_eq(&transcripts.concat());
 }
 
 #[test]

@@ -22,6 +22,8 @@ use super::user::{MS_PER_CLOCK_READING, TestUser, open_url, open_with_query};
 
 const MIN_CAPTION_MS: f64 = 1_500.0;
 const MAX_TOUR_MS: f64 = 120_000.0;
+/// Faults that are this close in playback, not counting the time for reading, may share a caption.
+const SHARED_CAPTION_MS: f64 = 3_000.0;
 
 fn open(intent: Intent) -> TestUser {
     let mut user = open_with_query(&[("page", "examples")]);
@@ -78,6 +80,110 @@ fn every_example_shows_each_caption_and_stops_at_its_conclusion() {
             check_tour(&mut open(Intent::OpenPreset(entry.id)), &entry.file());
         }
     });
+}
+
+fn is_fault(action: &Action) -> bool {
+    matches!(
+        action,
+        Action::Kill(_)
+            | Action::LoseDisk(_)
+            | Action::Restart(_)
+            | Action::Pause(_)
+            | Action::Resume(_)
+            | Action::Partition(_)
+            | Action::Isolate(_)
+            | Action::Cut { .. }
+            | Action::Heal { .. }
+            | Action::HealAll
+    )
+}
+
+/// Plays until the cursor reaches `time`, and returns the real time that has passed.
+fn play_to(user: &mut TestUser, time: Micros) -> f64 {
+    MS_PER_CLOCK_READING.set(4.0);
+    let played_ms = user.wait_for("the time", |session| session.active_run().now() >= time);
+    MS_PER_CLOCK_READING.set(0.0);
+    played_ms
+}
+
+/// Returns the real time that playback takes from `from` to `to`, without the time for reading.
+fn motion_ms(id: &'static str, from: Micros, to: Micros) -> f64 {
+    let mut user = open(Intent::OpenPreset(id));
+    play_to(&mut user, from);
+    let mut total_ms = 0.0;
+    while user.now() < to {
+        let now = user.now();
+        let is_reading = user.session.caption().is_some_and(|it| it.at == now);
+        let step_ms = play_to(&mut user, now.saturating_add(Micros(1)));
+        total_ms += if is_reading { 0.0 } else { step_ms };
+    }
+    total_ms
+}
+
+#[test]
+fn captions_come_at_the_start_and_with_each_fault() {
+    let problems = par_map(all_scenarios(), |entry| {
+        let (id, file) = (entry.id, entry.file());
+        let mut problems = Vec::new();
+        let (Some(first), Some(last)) = (file.captions.first(), file.captions.last()) else {
+            return problems;
+        };
+        if first.at != Micros::ZERO {
+            problems.push(format!("{id} starts without a caption"));
+        }
+        if file.schedule.iter().any(|planned| planned.at > last.at) {
+            problems.push(format!("{id} acts after its last caption"));
+        }
+        let faults = file.schedule.iter().filter(|it| is_fault(&it.action));
+        let (captioned, others): (Vec<Micros>, Vec<Micros>) = faults
+            .map(|fault| fault.at)
+            .partition(|at| file.captions.iter().any(|caption| caption.at == *at));
+        for at in others {
+            let nearest = captioned.iter().min_by_key(|other| other.0.abs_diff(at.0));
+            let is_shared = nearest.is_some_and(|&other| {
+                motion_ms(id, at.min(other), at.max(other)) <= SHARED_CAPTION_MS
+            });
+            if !is_shared {
+                problems.push(format!("{id} has no caption for its fault at {at:?}"));
+            }
+        }
+        problems
+    });
+    assert_eq!(problems.concat(), [""; 0]);
+}
+
+#[test]
+fn every_card_takes_under_a_minute_and_figure_8_under_two() {
+    let cards = FEATURED.iter().map(|card| card.example.as_str());
+    let cases = cards.flat_map(|id| [(id, Lang::En), (id, Lang::Zh)]);
+    let durations = par_map(cases.collect::<Vec<_>>(), |(id, lang)| {
+        let mut user = open(Intent::OpenPreset(id));
+        user.dispatch(Intent::Language(lang));
+        let end = user.session.tour().expect("the example has an end").end;
+        (id, lang, play_to(&mut user, end) / 1_000.0)
+    });
+    for (id, lang, seconds) in &durations {
+        let limit = if *id == "raft-figure-8" { 120.0 } else { 60.0 };
+        assert!(*seconds < limit, "{id} in {lang:?}: {durations:?}");
+    }
+}
+
+#[test]
+fn first_cards_continue_the_demo_of_the_home_screen() {
+    let home = open_with_query(&[]);
+    let home = home.session.active_run();
+    for card in &FEATURED[..3] {
+        let user = open(Intent::OpenPreset(&card.example));
+        let [example, home] = [user.session.active_run(), home].map(|active| {
+            let scenario = active.initial_scenario();
+            (
+                &scenario.protocol,
+                &scenario.params["mode"],
+                active.layout(),
+            )
+        });
+        assert_eq!(example, home, "{}", card.example);
+    }
 }
 
 #[test]

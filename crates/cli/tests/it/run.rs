@@ -112,14 +112,11 @@ fn captions_are_listed_up_to_the_end_of_the_run() {
             .collect()
     };
     let early = captions("800", "en");
-    assert_eq!(early.len(), 2, "{early:?}");
-    assert!(
-        early[1].contains("Node 5 is elected for term 3"),
-        "{early:?}"
-    );
+    assert_eq!(early.len(), 5, "{early:?}");
+    assert!(early[3].contains("Node 5 has won term 3"), "{early:?}");
     let all = captions("12000", "zh");
-    assert_eq!(all.len(), 6);
-    assert!(all[0].contains("节点 1"));
+    assert_eq!(all.len(), 12);
+    assert!(all[1].contains("节点 1"));
 }
 
 #[test]
