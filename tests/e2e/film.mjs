@@ -1,5 +1,6 @@
 // Records filmstrips of the animation, as files named SCENE-LAYOUT-SHEET.png.
 // Usage: `node film.mjs [--layout flow|ring] [--interval SECONDS] [--stage-only] DIRECTORY [SCENE…]`.
+// A scene can also be the id of an example. That is played to its end in its own layout, as ID-SHEET.png.
 
 import { mkdir, readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -8,14 +9,15 @@ import { LAYOUT_BUTTONS, Recorder } from "./film/recorder.mjs";
 import { SCENES } from "./film/scenes.mjs";
 import { composeSheets } from "./film/sheets.mjs";
 import { withBrowser } from "./pictures/camera.mjs";
+import { listExamples } from "./support/data.mjs";
 
 const DEFAULT_INTERVAL_SECONDS = 0.5;
 
-/** Returns the `requested` keys of `table`, or all of them if none is requested. */
-function selectKeys(table, requested) {
+/** Returns the `requested` keys of `table` and `extraKeys`, or all keys of `table` if none is requested. */
+function selectKeys(table, requested, extraKeys = []) {
   const known = Object.keys(table);
   for (const key of requested) {
-    if (!known.includes(key)) throw new Error(`${key} is not one of ${known.join(", ")}`);
+    if (![...known, ...extraKeys].includes(key)) throw new Error(`${key} is not one of ${known.join(", ")}`);
   }
   return requested.length > 0 ? requested : known;
 }
@@ -38,7 +40,7 @@ function parseCommandLine() {
   }
   return {
     directory,
-    scenes: selectKeys(SCENES, scenes),
+    scenes: selectKeys(SCENES, scenes, listExamples()),
     layouts: selectKeys(LAYOUT_BUTTONS, values.layout ?? []),
     intervalMs,
     isStageOnly: values["stage-only"] ?? false,
@@ -60,12 +62,13 @@ const { directory, scenes, layouts, intervalMs, isStageOnly } = parseCommandLine
 await mkdir(directory, { recursive: true });
 await withBrowser(async (newPage) => {
   for (const scene of scenes) {
-    for (const layout of layouts) {
-      const name = isStageOnly ? `${scene}-${layout}-stage` : `${scene}-${layout}`;
+    const isExample = !Object.hasOwn(SCENES, scene);
+    for (const layout of isExample ? [undefined] : layouts) {
+      const name = [scene, layout, isStageOnly && "stage"].filter(Boolean).join("-");
       const page = await newPage();
       const recorder = new Recorder(page, { layout, intervalMs, isStageOnly });
       try {
-        await SCENES[scene](recorder);
+        await (isExample ? recorder.recordExample(scene) : SCENES[scene](recorder));
       } catch (error) {
         // The frames up to here show what went wrong, so they are still written.
         console.error(`${name} is incomplete: ${error.message}`);

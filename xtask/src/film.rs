@@ -8,7 +8,7 @@ use crate::{e2e, paths};
 
 #[derive(clap::Args)]
 pub struct Args {
-    /// Scenes in tests/e2e/film/scenes.mjs, such as write or raft [default: all]
+    /// Scenes in tests/e2e/film/scenes.mjs, such as write or raft, or ids of examples [default: all scenes]
     scenes: Vec<String>,
     /// Record only this layout [default: both]
     #[arg(long, value_parser = ["flow", "ring"])]

@@ -8,6 +8,10 @@ export const readRepositoryFile = (path) => readFileSync(new URL(path, REPOSITOR
 
 export const readRepositoryJson = (path) => JSON.parse(readRepositoryFile(path));
 
+/** Returns the ids of the built-in scenarios. */
+export const listExamples = () =>
+  readdirSync(new URL("static/scenarios/", REPOSITORY)).map((name) => name.replace(".json", ""));
+
 /** Returns the built-in lessons in course order. */
 export function readLessons() {
   const names = readdirSync(new URL("static/lessons/", REPOSITORY)).sort();
