@@ -66,7 +66,7 @@ impl App {
                 self.reload_colors();
             }
             BrowserEffect::RunReplaced => {
-                self.timeline.reset();
+                self.timeline.invalidate();
                 if let Some(parent) = &mut self.parent {
                     parent.last_posted = LastPosted::default();
                 }

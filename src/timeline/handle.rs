@@ -55,8 +55,8 @@ impl TimelineHandle {
     }
 
     /// Forgets what was painted, for a new run.
-    pub(crate) fn reset(&self) {
-        self.update_painter(|painter| painter.hover = None);
+    pub(crate) fn invalidate(&self) {
+        self.update_painter(|_| ());
     }
 
     /// Mutates the painter and requests a repaint.
@@ -73,13 +73,6 @@ impl TimelineHandle {
 
     pub(super) fn with_painter<T>(&self, read: impl FnOnce(&TimelinePainter) -> T) -> T {
         read(&self.0.painter.borrow())
-    }
-
-    /// Shows the tooltip of the marker under the pointer, or hides it if there is none.
-    pub(super) fn set_hover(&self, pointer: Option<Point>) {
-        let mut painter = self.0.painter.borrow_mut();
-        painter.hover = pointer.filter(|p| painter.marker_at(*p).is_some());
-        painter.update_tooltip();
     }
 
     /// Returns the pointer position in diagram units.

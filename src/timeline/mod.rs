@@ -59,13 +59,11 @@ pub(crate) fn TimelineView(props: &TimelineProps) -> Html {
             aria-valuemax={millis(props.end)} aria-valuenow={millis(props.now)}
             aria-valuetext={format_duration(props.now, lang)} ref={nodes.root} {onkeydown}
             onpointerdown={pointer(TimelineHandlers::press)} onpointermove={pointer(TimelineHandlers::move_to)}
-            onpointerup={pointer(TimelineHandlers::release)} onpointercancel={pointer(TimelineHandlers::release)}
-            onpointerleave={pointer(TimelineHandlers::leave)}>
+            onpointerup={pointer(TimelineHandlers::release)} onpointercancel={pointer(TimelineHandlers::release)}>
             <canvas aria-hidden="true" ref={nodes.canvas} />
             <div class="timeline-now" ref={nodes.cursor}>
                 <div class="timeline-cursor" />
             </div>
-            <div class="timeline-tip" role="tooltip" hidden=true ref={nodes.tooltip} />
         </div>
     }
 }
@@ -76,7 +74,6 @@ struct TimelineNodes {
     root: NodeRef,
     canvas: NodeRef,
     cursor: NodeRef,
-    tooltip: NodeRef,
 }
 
 impl TimelineNodes {
@@ -88,21 +85,17 @@ impl TimelineNodes {
                 .cursor
                 .cast::<HtmlElement>()
                 .and_then(HorizontalMover::new),
-            tooltip: self.tooltip.cast::<HtmlElement>()?,
         })
     }
 }
 
-/// Gives the painter the timeline's elements while they are mounted, and keeps its size and
-/// language up to date.
+/// Gives the painter the timeline's elements while they are mounted, and keeps its size up to date.
 #[hook]
 fn use_painter(handle: &TimelineHandle) -> TimelineNodes {
-    let lang = use_app_context().lang;
     let nodes = TimelineNodes {
         root: use_node_ref(),
         canvas: use_node_ref(),
         cursor: use_node_ref(),
-        tooltip: use_node_ref(),
     };
     let size_px = use_size(nodes.root.clone());
     let mounted = nodes.clone();
@@ -115,16 +108,12 @@ fn use_painter(handle: &TimelineHandle) -> TimelineNodes {
         move || handle.update_painter(|painter| painter.elements = None)
     });
     let root = nodes.root.clone();
-    use_effect_with(
-        (handle.clone(), size_px, lang),
-        move |(handle, size_px, lang)| {
-            handle.update_painter(|painter| {
-                painter.lang = *lang;
-                painter.size_px = size_px.unwrap_or_default();
-                painter.scale = font_scale(root.cast::<Element>().as_ref());
-            });
-        },
-    );
+    use_effect_with((handle.clone(), size_px), move |(handle, size_px)| {
+        handle.update_painter(|painter| {
+            painter.size_px = size_px.unwrap_or_default();
+            painter.scale = font_scale(root.cast::<Element>().as_ref());
+        });
+    });
     nodes
 }
 
@@ -172,14 +161,11 @@ impl TimelineHandlers {
     }
 
     fn move_to(&self, event: &PointerEvent) {
-        let Some(p) = self.handle.pointer_position(event) else {
-            return;
-        };
-        if self.scrub.borrow().is_none() {
-            return self.handle.set_hover(Some(p));
+        let is_pressed = self.scrub.borrow().is_some();
+        if is_pressed && let Some(p) = self.handle.pointer_position(event) {
+            *self.scrub.borrow_mut() = Some(true);
+            self.seek_to(p);
         }
-        *self.scrub.borrow_mut() = Some(true);
-        self.seek_to(p);
     }
 
     fn release(&self, event: &PointerEvent) {
@@ -191,10 +177,6 @@ impl TimelineHandlers {
         {
             self.on_intent.emit(Intent::GoToStep(step));
         }
-    }
-
-    fn leave(&self, _: &PointerEvent) {
-        self.handle.set_hover(None);
     }
 
     fn key_down(&self, event: &KeyboardEvent, now: Micros) {

@@ -1,6 +1,5 @@
 //! Paints the timeline on its canvas, throttling redraws during playback.
 
-use quorate_core::i18n::{Lang, format_duration, render};
 use quorate_core::ids::Micros;
 use quorate_render::diagram::SingleLine;
 use quorate_render::diagram::spacetime::Lifelines;
@@ -9,7 +8,7 @@ use quorate_render::geometry::Point;
 use quorate_run::Run;
 use quorate_view::diagram::{TimelineMarker, condensed_timeline};
 use quorate_view::playback::pace::horizon;
-use web_sys::{Element, HtmlElement};
+use web_sys::Element;
 
 use super::horizontal_mover::HorizontalMover;
 use crate::browser::canvas::{Palette, Surface};
@@ -31,7 +30,6 @@ pub(super) struct TimelineElements {
     pub root: Element,
     pub surface: Surface,
     pub cursor: Option<HorizontalMover>,
-    pub tooltip: HtmlElement,
 }
 
 /// The inputs of the last redraw.
@@ -48,7 +46,6 @@ struct PaintKey {
 pub(super) struct TimelinePainter {
     pub elements: Option<TimelineElements>,
     pub palette: Palette,
-    pub lang: Lang,
     /// Width and height in CSS pixels.
     pub size_px: (f64, f64),
     /// CSS pixels per diagram unit. Scales with the font size, which is larger in presentation
@@ -56,8 +53,6 @@ pub(super) struct TimelinePainter {
     pub scale: f64,
     /// The visible range, which covers the whole run.
     pub window: TimeWindow,
-    /// The position of the pointer while it is over a marker.
-    pub hover: Option<Point>,
     /// The earliest time that the run retains.
     start: Micros,
     /// The furthest time simulated so far.
@@ -113,7 +108,6 @@ impl TimelinePainter {
             let cost = clock() - start_ms;
             self.due_ms = start_ms + REDRAW_INTERVAL_MS.max(cost * REDRAW_COST_FACTOR);
             self.drawn_cursor_px = cursor_px;
-            self.update_tooltip();
         }
         self.place_cursor(cursor_px, cursor_moved);
     }
@@ -129,28 +123,6 @@ impl TimelinePainter {
     /// Returns the marker, the symbol for a notable event, at `p`.
     pub(super) fn marker_at(&self, p: Point) -> Option<&TimelineMarker> {
         self.diagram.marker_at(p, MOUSE_TOLERANCE)
-    }
-
-    /// Describes the hovered marker above the pointer, or hides the tooltip.
-    pub(super) fn update_tooltip(&self) {
-        let Some(TimelineElements { tooltip, .. }) = &self.elements else {
-            return;
-        };
-        let hovered = self.hover.and_then(|p| Some((p, self.marker_at(p)?)));
-        tooltip.set_hidden(hovered.is_none());
-        let Some((pointer, marker)) = hovered else {
-            return;
-        };
-        let time = format_duration(marker.position.at, self.lang);
-        let description = render(&marker.description, self.lang);
-        tooltip.set_text_content(Some(&format!("{time} · {description}")));
-        let half = f64::from(tooltip.offset_width()) / 2.0;
-        let position = pointer * self.scale;
-        let left = position.x.clamp(half, (self.size_px.0 - half).max(half));
-        let style = tooltip.style();
-        for (name, pixels) in [("left", left), ("top", position.y)] {
-            style.set_property(name, &format!("{pixels:.0}px")).ok();
-        }
     }
 
     /// Returns the width and height in diagram units.

@@ -10,7 +10,7 @@ use web_sys::{HtmlElement, HtmlInputElement, HtmlSelectElement};
 
 use crate::dom::{
     RunState, expect_node, expect_none, expect_playing, expect_verdict, find, find_text, locate,
-    run_state, text_of, texts, wait_for, wait_for_frames, wait_for_run, wait_until,
+    run_state, texts, wait_for_frames, wait_for_run, wait_until,
 };
 use crate::input::{
     center_of, choose, choose_protocol, click, click_element, open_tab, pause, play_at_max_speed,
@@ -184,8 +184,7 @@ async fn branch_can_be_renamed_during_playback() {
 }
 
 #[wasm_bindgen_test]
-async fn timeline_describes_a_marker_and_seeks_to_its_event() {
-    const TOOLTIP: &str = "timeline [role=tooltip]";
+async fn click_near_a_marker_of_the_timeline_seeks_to_its_event() {
     let _page = Page::open_single_write(Ring).await;
     press(&["ArrowRight"; 4]);
     wait_for_run("the request to be sent", |run| run.time_us > 60_000).await;
@@ -193,27 +192,21 @@ async fn timeline_describes_a_marker_and_seeks_to_its_event() {
     press_on(&timeline, "Home");
     wait_for_run("the start", |run| run.time_us == 0).await;
 
-    // Markers are on a canvas, so the pointer looks for the first one along the line.
-    let find_marker = || {
-        let bounds = timeline.get_bounding_client_rect();
-        let y = center_of(&bounds).y;
-        let columns = bounds.left() as u32..bounds.right() as u32;
-        let mut positions = columns.step_by(4).map(|x| point(f64::from(x), y));
-        positions.find(|position| {
-            pointer_event(&timeline, "pointermove", *position);
-            !locate(TOOLTIP).is_empty()
-        })
-    };
-    let marker = wait_for("a marker", find_marker).await;
-    let tooltip = text_of(&find_text(TOOLTIP, "x = 7").await);
-    assert!(tooltip.starts_with("60 ms"), "{tooltip}");
-    for name in ["pointerdown", "pointerup"] {
-        pointer_event(&timeline, name, marker);
+    // Markers are on a canvas, so the pointer looks for the request's along the line.
+    let bounds = timeline.get_bounding_client_rect();
+    let mut hits = 0;
+    for x in (bounds.left() as u32..bounds.right() as u32).step_by(4) {
+        for name in ["pointerdown", "pointerup"] {
+            pointer_event(&timeline, name, point(f64::from(x), center_of(&bounds).y));
+        }
+        wait_for_frames(2).await;
+        match run_state().time_us {
+            ..60_000 => {}
+            60_000 => hits += 1,
+            _ => break,
+        }
     }
-    wait_for_run("the request", |run| run.time_us == 60_000).await;
-
-    pointer_event(&timeline, "pointermove", marker - point(40.0, 0.0));
-    expect_none(TOOLTIP).await;
+    assert!(hits >= 2, "{hits} clicks have reached the request");
 }
 
 #[wasm_bindgen_test]
