@@ -1,4 +1,7 @@
 //! Toast notifications: errors, confirmations and offers to undo.
+//!
+//! No toast has a timer, since readers need different amounts of time. It stays until the user closes it or
+//! does something else.
 
 use quorate_core::i18n::TextKey;
 use quorate_core::localized::LocalizedMsg;
@@ -22,8 +25,8 @@ pub struct Toast {
     pub text: LocalizedMsg,
     /// The label and intent of the toast's button.
     pub action: Option<(TextKey, Intent)>,
-    /// Remaining display time. Infinite for a toast that must be closed explicitly.
-    pub remaining_ms: f64,
+    /// Whether the toast outlasts the user's next action.
+    is_persistent: bool,
     scope: Scope,
 }
 
@@ -45,9 +48,6 @@ enum Scope {
 
 /// Adding a toast beyond this limit evicts the oldest.
 const MAX_TOASTS: usize = 3;
-
-const DURATION_MS: f64 = 6_000.0;
-const DURATION_WITH_BUTTON_MS: f64 = 12_000.0;
 
 /// The active toasts, oldest first.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -72,11 +72,7 @@ impl Toasts {
             id: self.next_id,
             kind,
             text,
-            remaining_ms: if action.is_some() {
-                DURATION_WITH_BUTTON_MS
-            } else {
-                DURATION_MS
-            },
+            is_persistent: false,
             action,
             scope: Scope::Run,
         });
@@ -106,7 +102,7 @@ impl Toasts {
     pub fn add_persistent(&mut self, text: LocalizedMsg) {
         self.add(ToastKind::Error, text, None);
         if let Some(toast) = self.active.last_mut() {
-            toast.remaining_ms = f64::INFINITY;
+            toast.is_persistent = true;
         }
     }
 
@@ -134,7 +130,7 @@ impl Toasts {
     ) {
         self.add(kind, text, action);
         if let Some(toast) = self.active.last_mut() {
-            toast.remaining_ms = f64::INFINITY;
+            toast.is_persistent = true;
             toast.scope = Scope::Page;
         }
     }
@@ -144,9 +140,9 @@ impl Toasts {
         self.active.retain(|toast| toast.scope == Scope::Page);
     }
 
-    /// Dismisses all toasts that would expire on their own.
+    /// Dismisses the toasts that last only until the user's next action.
     pub fn dismiss_transient(&mut self) {
-        self.active.retain(|toast| toast.remaining_ms.is_infinite());
+        self.active.retain(|toast| toast.is_persistent);
     }
 
     /// Dismisses the toasts that show this message.
@@ -164,25 +160,8 @@ impl Toasts {
         self.active.retain(|toast| !toast.offers_undo());
     }
 
-    /// Advances the timers. Returns `true` if a toast expired.
-    pub(crate) fn tick(&mut self, elapsed_ms: f64) -> bool {
-        let len_before = self.active.len();
-        for toast in &mut self.active {
-            toast.remaining_ms -= elapsed_ms;
-        }
-        self.active.retain(|toast| toast.remaining_ms > 0.0);
-        self.active.len() != len_before
-    }
-
     /// Returns the newest toast, which is the one displayed.
     pub fn latest(&self) -> Option<&Toast> {
         self.active.last()
-    }
-
-    /// Returns `true` if any toast has a running timer.
-    pub(crate) fn has_transient(&self) -> bool {
-        self.active
-            .iter()
-            .any(|toast| toast.remaining_ms.is_finite())
     }
 }

@@ -84,7 +84,7 @@ test("an opened file plays with its captions, and opening it can be undone", asy
   await press(page, "Home");
   await expectText(caption, "All seven are up.");
 
-  await page.getByTestId("notice-action").click();
+  await clickMenuItem(page, "undo");
   await expectRun(page, { hash, step });
   await expect(caption).toHaveCount(0);
 });

@@ -152,7 +152,7 @@ test("an update needs neither the network nor a change of workers, and is not of
   await publishVersion(page, server, "aaaaaaaa");
   await expect(updateButton(page)).toBeVisible();
 
-  // The offer is a toast that expires, so record it instead of looking for it later.
+  // The offer is a toast that any action dismisses, so record it instead of looking for it later.
   await page.addInitScript(() => addEventListener("quorate-update", () => (window.wasUpdateOffered = true)));
   await stallNetwork(page, server);
   await acceptUpdate(page);

@@ -227,7 +227,10 @@ fn download_notices_last_as_long_as_they_are_true() {
     let assert_lasts = |user: &mut TestUser, notice| {
         user.wait_ms(20_000.0);
         user.dispatch(Intent::ResetRun);
-        user.wait_ms(20_000.0);
+        let latest = user.session.toasts().latest();
+        if let Some(restarted) = latest.filter(|it| it.text.key == key!("toast.restarted")) {
+            user.dispatch(Intent::CloseToast(restarted.id));
+        }
         assert_eq!(user.toast_key(), Some(notice));
     };
     let mut user = first_visit();

@@ -188,13 +188,14 @@ fn page_without_a_toolbar_refuses_every_pointer_mode() {
             vec![Intent::PartitionMode(true), lasso.clone()],
         ] {
             let mut user = open();
-            for intent in &intents {
+            user.dispatch(intents[0].clone());
+            assert!(user.toast_key().is_some(), "{intents:?}");
+            for intent in &intents[1..] {
                 user.dispatch(intent.clone());
             }
             let active = user.session.active_run();
             assert_eq!(active.pointer(), PointerMode::Select, "{intents:?}");
             assert_eq!(active.selection(), Selection::Nothing, "{intents:?}");
-            assert!(user.toast_key().is_some(), "{intents:?}");
         }
     }
 }

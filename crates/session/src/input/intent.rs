@@ -351,8 +351,8 @@ pub enum Intent {
 
 impl Intent {
     /// Returns `true` if the intent is a background notification, such as a finished download, or
-    /// only closes a toast. Such an intent does not close the open menu or cancel the stop that
-    /// playback is heading for.
+    /// only closes a toast. Such an intent does not close the open menu, dismiss a toast or cancel
+    /// the stop that playback is heading for.
     pub fn is_incidental(&self) -> bool {
         matches!(
             self,

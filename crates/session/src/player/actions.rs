@@ -53,8 +53,6 @@ impl Player {
             return;
         }
         self.inspect_selection();
-        self.toasts.dismiss(key!("toast.choose_node"));
-        self.toasts.dismiss(key!("toast.choose_link"));
         self.effects
             .push(BrowserEffect::Announce(Announcement::Selection));
     }

@@ -43,11 +43,10 @@ impl Player {
         }
     }
 
-    /// Prepares for a clicker press. In a presentation, this dismisses toasts and cancels the
-    /// active tool. If the previous press is still playing, the cursor jumps to its stop.
+    /// Prepares for a clicker press. In a presentation, this cancels the active tool. If the previous
+    /// press is still playing, the cursor jumps to its stop.
     pub fn start_click(&mut self) {
         if self.view == View::Present {
-            self.toasts.dismiss_transient();
             self.active_run.cancel_tool();
             // A focused button would keep the presenter's controls on screen.
             self.effects.push(BrowserEffect::BlurButton);

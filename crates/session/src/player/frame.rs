@@ -7,19 +7,15 @@ impl Player {
     /// Starts a frame by advancing time. Returns `true` if more than the messages in flight must be
     /// redrawn.
     pub(crate) fn advance(&mut self, frame_ms: f64) -> bool {
-        let mut has_changed = self.toasts.tick(frame_ms);
         if self.active_run.is_replaying() {
-            return self.resume_replay() || has_changed;
+            return self.resume_replay();
         }
         if self.playback.advance_fade(frame_ms) {
             return true;
         }
         self.active_run
             .start_frame(self.waits_for_user(), self.clock);
-        if self.active_run.is_playing() && !self.is_stage_covered() {
-            has_changed |= self.play_frame(frame_ms);
-        }
-        has_changed
+        self.active_run.is_playing() && !self.is_stage_covered() && self.play_frame(frame_ms)
     }
 
     /// Advances the run that is playing. Returns `true` if its caption has changed or it has ended.
@@ -82,7 +78,6 @@ impl Player {
             || active.is_second_behind()
             || self.is_probing()
             || active.constraints().is_busy
-            || self.toasts.has_transient()
     }
 
     /// Returns `true` if the run is playing and has something left to play or show. Otherwise time

@@ -20,6 +20,9 @@ impl Session {
     /// Applies an intent and returns what the browser must do.
     pub fn update(&mut self, intent: Intent) -> Vec<BrowserEffect> {
         self.update_bookmark();
+        if !intent.is_incidental() {
+            self.player.toasts.dismiss_transient();
+        }
         let unseen_sandbox = self.own_sandbox_elsewhere();
         self.apply(intent);
         if let Some(sandbox) = unseen_sandbox {

@@ -105,10 +105,8 @@ impl Newcomer {
             self.user.wait_until_settled("the next suggestion");
             let next = self.user.session.suggestion();
             let next = next.unwrap_or_else(|| panic!("nothing is suggested after {followed:?}"));
-            // A toast has the place of the suggestion until it expires.
-            self.user.wait_for("the suggestion to be shown", |session| {
-                session.shown_suggestion() == Some(next)
-            });
+            // A toast would stay in the place of the suggestion.
+            assert_eq!(self.user.session.shown_suggestion(), Some(next));
             let sentence = self.user.session.sentence(Pane::First);
             let text = sentence.expect("the first pane has a sentence").text;
             assert_eq!(text.advice, None, "a second next step beside {next:?}");

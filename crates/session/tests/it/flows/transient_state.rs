@@ -187,3 +187,17 @@ fn warning_counts_the_liars_of_the_selected_pane() {
         assert_eq!(user.toast_key(), expected, "{node} to {peer}");
     }
 }
+
+#[test]
+fn toast_outlasts_any_wait_and_goes_with_the_next_action() {
+    let mut user = open_explore();
+    user.dispatch(Intent::Redo);
+    let toast = user.toast_key();
+    assert!(toast.is_some());
+    for _ in 0..600 {
+        user.session.tick(100.0);
+    }
+    assert_eq!(user.toast_key(), toast);
+    user.dispatch(Intent::StepForward);
+    assert_eq!(user.toast_key(), None);
+}
