@@ -312,7 +312,7 @@ impl Brush<'_> {
             ColorToken::None
         };
         let paint = Paint::fill(style.color).with_stroke(halo, style.halo);
-        self.set_paint(paint.with_opacity(style.opacity))?;
+        self.set_paint(paint)?;
         if halo != ColorToken::None {
             context.stroke_text(text, at.x, at.y)?;
         }

@@ -25,7 +25,6 @@ pub(crate) fn draw_group(group: &ShapeGroup) -> Html {
 }
 
 pub fn draw(shape: &Shape) -> Html {
-    let opacity_attribute = |opacity: f64| (opacity < 1.0).then(|| format!("{opacity:.2}"));
     match shape {
         Shape::Path(outline, paint) => {
             let has_stroke = paint.stroke != ColorToken::None;
@@ -33,7 +32,8 @@ pub fn draw(shape: &Shape) -> Html {
                 <path d={outline.svg_path()} fill={paint.fill.css()} stroke={has_stroke.then(|| paint.stroke.css())}
                     stroke-width={has_stroke.then(|| format_coord(paint.stroke_width))}
                     stroke-dasharray={(!paint.dashes.is_empty()).then(|| paint.dash_array())}
-                    stroke-linecap={paint.round_caps.then_some("round")} opacity={opacity_attribute(paint.opacity)} />
+                    stroke-linecap={paint.round_caps.then_some("round")}
+                    opacity={(paint.opacity < 1.0).then(|| format!("{:.2}", paint.opacity))} />
             }
         }
         Shape::Text {
@@ -46,8 +46,7 @@ pub fn draw(shape: &Shape) -> Html {
                 <text x={format_coord(position.x)} y={format_coord(position.y)} font-size={format_coord(style.size)}
                     text-anchor={style.anchor.svg_name()} fill={style.color.css()}
                     font-weight={style.bold.then_some("600")} stroke={has_halo.then(|| ColorToken::Background.css())}
-                    stroke-width={has_halo.then(|| format_coord(style.halo))} paint-order={has_halo.then_some("stroke")}
-                    opacity={opacity_attribute(style.opacity)}>
+                    stroke-width={has_halo.then(|| format_coord(style.halo))} paint-order={has_halo.then_some("stroke")}>
                     { text }
                 </text>
             }

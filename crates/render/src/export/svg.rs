@@ -50,7 +50,9 @@ fn write_path(out: &mut String, outline: &Outline, paint: Paint, theme: Theme) -
     if paint.round_caps {
         out.push_str(" stroke-linecap=\"round\"");
     }
-    write_opacity(out, paint.opacity)?;
+    if paint.opacity < 1.0 {
+        write!(out, " opacity=\"{:.2}\"", paint.opacity)?;
+    }
     out.write_str("/>\n")
 }
 
@@ -81,15 +83,7 @@ fn write_text(
             " paint-order=\"stroke\" stroke=\"{background}\" stroke-width=\"{width}\""
         )?;
     }
-    write_opacity(out, style.opacity)?;
     writeln!(out, ">{}</text>", escape(text))
-}
-
-fn write_opacity(out: &mut String, opacity: f64) -> std::fmt::Result {
-    if opacity < 1.0 {
-        write!(out, " opacity=\"{opacity:.2}\"")?;
-    }
-    Ok(())
 }
 
 /// Formats a length with at most one decimal place.

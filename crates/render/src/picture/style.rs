@@ -29,7 +29,6 @@ pub struct TextStyle {
     pub bold: bool,
     /// Width of a background-colored outline that keeps text legible where lines pass behind it.
     pub halo: f64,
-    pub opacity: f64,
 }
 
 impl TextStyle {
@@ -44,7 +43,6 @@ impl TextStyle {
                 ColorToken::Background | ColorToken::Panel => 0.0,
                 _ => DEFAULT_HALO_WIDTH,
             },
-            opacity: 1.0,
         }
     }
 
@@ -54,10 +52,6 @@ impl TextStyle {
 
     pub fn halo(self, halo: f64) -> TextStyle {
         TextStyle { halo, ..self }
-    }
-
-    pub(crate) fn with_opacity(self, opacity: f64) -> TextStyle {
-        TextStyle { opacity, ..self }
     }
 }
 

@@ -22,7 +22,7 @@ const LABEL_BASELINE: f64 = 14.0;
 const LINE_Y: f64 = 22.0;
 const STROKE_WIDTH: f64 = 1.6;
 const REPLY_DASHES: &[f64] = &[5.0, 3.0];
-const IN_FLIGHT_OPACITY: f64 = 0.35;
+const IN_FLIGHT_STROKE_WIDTH: f64 = 0.8;
 const ARROWHEAD_SIZE: f64 = 8.0;
 const CROSS_RADIUS: f64 = 3.8;
 const DOT_RADIUS: f64 = 2.8;
@@ -86,19 +86,18 @@ impl Columns {
             MessageKind::Ack if !group.recipients.nodes.is_empty() => ColorToken::Pending,
             kind => ColorToken::from_semantic(kind.color()),
         };
-        let paint = Paint::line(color, STROKE_WIDTH);
-        let paint = paint.dashed(if group.is_reply { REPLY_DASHES } else { &[] });
+        let dashes = if group.is_reply { REPLY_DASHES } else { &[] };
         let arrows = || group.arrows.iter().zip(&shown.arrow_states);
         let ended = arrows().filter(|(_, state)| **state != ArrowState::InFlight);
         let whole = self
             .extent(group.arrows.iter())
             .expect("a row has an arrow");
         let solid = self.extent(ended.map(|(arrow, _)| arrow));
-        let faint = Some(whole).filter(|whole| Some(*whole) != solid);
-        for (extent, opacity) in [(faint, IN_FLIGHT_OPACITY), (solid, 1.0)] {
+        let thin = Some(whole).filter(|whole| Some(*whole) != solid);
+        for (extent, width) in [(thin, IN_FLIGHT_STROKE_WIDTH), (solid, STROKE_WIDTH)] {
             if let Some((left, right)) = extent {
                 let (left, right) = (point(left, LINE_Y), point(right, LINE_Y));
-                picture.push_line(left, right, paint.with_opacity(opacity));
+                picture.push_line(left, right, Paint::line(color, width).dashed(dashes));
             }
         }
         draw_marks(picture, &self.marks(shown, group), color);

@@ -257,7 +257,7 @@ fn band() -> LegendEntry {
 
 fn messages(has_tokens: bool) -> Vec<LegendEntry> {
     let token = |meaning, token: Token| {
-        LegendEntry::new(meaning, |picture| token.draw(picture, CENTER, 1.0, 1.0))
+        LegendEntry::new(meaning, |picture| token.draw(picture, CENTER, 1.0))
     };
     let marker = |meaning, kind| {
         LegendEntry::new(meaning, |picture| {

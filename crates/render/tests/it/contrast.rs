@@ -4,9 +4,12 @@ use std::collections::BTreeSet;
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{Micros, NodeId};
+use quorate_render::geometry::outline::Outline;
 use quorate_render::layout::{Arrangement, StageLayout};
 use quorate_render::picture::{ColorToken, Paint, Shape, Theme};
-use quorate_render::stage::{Focus, GroupKind, NetworkView, draw_cluster};
+use quorate_render::stage::{
+    DrawContext, Focus, Foreground, GroupKind, MessageLayer, NetworkView, draw_cluster,
+};
 use quorate_render::viewport::Viewport;
 use quorate_test_support::{all_scenarios, open_scenario};
 use quorate_view::stage::cluster_view;
@@ -91,4 +94,42 @@ fn meaningful_lines_have_a_contrast_of_three_in_both_themes() {
     }
     assert!(faint.is_empty(), "{faint:#?}");
     assert_eq!(unseen, []);
+}
+
+#[test]
+fn lines_and_markers_of_messages_have_a_contrast_of_three_in_both_themes() {
+    let mut checked = 0;
+    for entry in all_scenarios() {
+        let mut run = open_scenario(&entry.scenario());
+        // A quorum is complete at the time of an event, and the other messages then recede.
+        for _ in 0..12 {
+            run.advance_to(run.next_event_at().unwrap_or(run.position().at));
+            let cluster = cluster_view(&run);
+            let viewport = Viewport::from_pixels(888.0, 460.0);
+            let layout = StageLayout::for_cluster(viewport, Arrangement::Ring, &cluster, true);
+            let mut layer = MessageLayer::default();
+            let context = DrawContext {
+                layout: &layout,
+                foreground: &Foreground::default(),
+                lang: Lang::En,
+                reduced_motion: false,
+                selected_node: None,
+                selected: None,
+            };
+            layer.draw(&run, context);
+            for shape in &layer.picture.shapes {
+                let paint = match shape {
+                    Shape::Path(Outline::Cubic(_), paint) => *paint,
+                    Shape::Path(Outline::Markers(..), paint) => paint.with_stroke(paint.fill, 1.0),
+                    _ => continue,
+                };
+                if paint.stroke != ColorToken::Background {
+                    let ratio = contrast(&paint, Theme::Light).min(contrast(&paint, Theme::Dark));
+                    assert!(ratio >= 3.0, "{paint:?}: {ratio:.2}");
+                    checked += 1;
+                }
+            }
+        }
+    }
+    assert!(checked > 100, "only {checked} shapes");
 }

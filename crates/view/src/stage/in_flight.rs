@@ -22,8 +22,8 @@ pub struct InFlightMessage {
     pub kind: MessageKind,
     /// Index into the table of labels that [`Run::labels`](quorate_run::Run::labels) returns.
     pub label: u16,
-    /// For a recently lost message, the opacity of the cross that marks the loss. It fades from 1
-    /// to 0.
+    /// For a recently lost message, the prominence of the cross that marks the loss. It falls
+    /// from 1 to 0.
     pub lost: Option<f32>,
     /// Whether the message waits for a paused or busy node.
     pub queued: bool,

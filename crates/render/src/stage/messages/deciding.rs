@@ -80,7 +80,7 @@ impl DecidingVote {
         if let Some(place) = place {
             let start = center + (place - center).normalize() * outer_radius;
             picture.line(start, place, ColorToken::Foreground, RING_WIDTH);
-            label.draw(picture, place, 1.0, 1.0);
+            label.draw(picture, place, 1.0);
         }
     }
 }

@@ -112,7 +112,7 @@ fn draw_bordered(
     border: f64,
     paint: Paint,
 ) {
-    let background = Paint::fill(ColorToken::Background).with_opacity(paint.opacity);
+    let background = Paint::fill(ColorToken::Background);
     for (size, paint) in [
         (shape.inflated_size(size, border), background),
         (size, paint),
@@ -121,16 +121,13 @@ fn draw_bordered(
     }
 }
 
-/// Draws the cross for a lost message. `visibility` falls from 1 to 0 as it fades out.
+/// Draws the cross for a lost message. `visibility` falls from 1 to 0 as it gets thinner.
 pub(in crate::stage) fn draw_lost(picture: &mut Picture, position: Point, visibility: f64) {
     let visibility = visibility.clamp(0.0, 1.0);
     let cross = cross(position, 5.0 + 3.0 * (1.0 - visibility));
     for (color, width) in [(ColorToken::Background, 7.0), (ColorToken::Danger, 3.0)] {
-        let paint = Paint::line(color, width).round_caps();
-        picture.draw(
-            Outline::Lines(cross.to_vec()),
-            paint.with_opacity(visibility.max(0.15)),
-        );
+        let paint = Paint::line(color, width * visibility.midpoint(1.0)).round_caps();
+        picture.draw(Outline::Lines(cross.to_vec()), paint);
     }
 }
 

@@ -28,7 +28,7 @@ use super::{Foreground, countdowns, keys};
 use crate::geometry::outline::{MarkerShape, Outline};
 use crate::geometry::{Point, Rect};
 use crate::layout::StageLayout;
-use crate::picture::{Paint, Picture, Shape};
+use crate::picture::{Paint, Picture};
 use deciding::DecidingVote;
 use flight::Flight;
 use label::Labels;
@@ -41,13 +41,13 @@ pub const MESSAGE_RADIUS: f64 = 7.5;
 const MAX_TOKENS: usize = 24;
 /// With more messages than this, all are drawn in batches, without trails or labels.
 const MAX_DETAILED_MESSAGES: usize = 60;
-const LINE_WIDTH: f64 = 2.2;
-const LINE_OPACITY: f64 = 0.65;
+const LINE_WIDTH: f64 = 1.6;
+/// The width of the line of a lost message, and of all lines while the vote that completed a quorum is
+/// highlighted. A fainter line would have too little contrast.
+const THIN_LINE_WIDTH: f64 = 1.0;
 const ARROWHEAD_SIZE: f64 = 11.0;
 /// The arrow of a message to a log cell stops this far before the end of its path, to avoid the cell's text.
 const CELL_SHORTFALL: f64 = 20.0;
-/// The opacity of the messages in flight while the vote that completed a quorum is highlighted.
-const DIMMED_OPACITY: f64 = 0.35;
 
 /// The context in which moving objects are drawn.
 #[derive(Clone, Copy)]
@@ -132,7 +132,6 @@ impl MessageLayer {
         let (picture, layout) = (&mut self.picture, context.layout);
         let deciding = DecidingVote::find_all(run, layout);
         let has_stage = deciding.is_empty();
-        let opacity = if has_stage { 1.0 } else { DIMMED_OPACITY };
         // What the deciding vote has caused appears when time moves on.
         let flights = flights
             .iter()
@@ -168,7 +167,7 @@ impl MessageLayer {
             });
         }
         for one in &drawn {
-            draw_line(picture, one, opacity, context);
+            draw_line(picture, one, has_stage, context);
         }
         // A blank pill passes beneath the words of the others.
         let (blank, others): (Vec<&Drawn>, Vec<&Drawn>) = drawn
@@ -180,7 +179,7 @@ impl MessageLayer {
                     markers::draw_lost(picture, flight.position, visibility.into());
                 }
                 (None, Some(token)) => {
-                    token.draw(picture, flight.position, token.unfolded(flight), opacity);
+                    token.draw(picture, flight.position, token.unfolded(flight));
                 }
                 (None, None) => markers::draw_marker(picture, &flight.message, flight.position, r),
             }
@@ -196,7 +195,7 @@ impl MessageLayer {
 
 /// Draws the line of a message. A token gets an arrow along its whole path. A marker gets only a trail behind
 /// it, and so does a token on a flowchart's edge, which is already an arrow.
-fn draw_line(picture: &mut Picture, drawn: &Drawn, opacity: f64, context: DrawContext) {
+fn draw_line(picture: &mut Picture, drawn: &Drawn, has_stage: bool, context: DrawContext) {
     let (layout, flight) = (context.layout, drawn.flight);
     let Flight { message, path, .. } = *flight;
     if message.queued {
@@ -204,8 +203,8 @@ fn draw_line(picture: &mut Picture, drawn: &Drawn, opacity: f64, context: DrawCo
     }
     let token = drawn.token.as_ref().filter(|_| message.lost.is_none());
     let color = token.map_or(markers::message_color(&message), |it| it.fill().color());
-    let opacity = opacity * message.lost.map_or(1.0, f64::from);
-    let paint = Paint::line(color, LINE_WIDTH).with_opacity(LINE_OPACITY * opacity);
+    let is_thin = !has_stage || message.lost.is_some();
+    let paint = Paint::line(color, if is_thin { THIN_LINE_WIDTH } else { LINE_WIDTH });
     if !flight.is_on_edge && token.is_some_and(|it| it.has_appeared(flight)) {
         let mut grid = layout.log_grid.iter();
         let arrow = if grid.any(|grid| path.end().x < grid.left_of(grid.columns.len())) {
@@ -218,9 +217,6 @@ fn draw_line(picture: &mut Picture, drawn: &Drawn, opacity: f64, context: DrawCo
             picture.draw(Outline::Cubic(shaft), paint);
         }
         picture.arrowhead(shaft.end(), arrow.end(), ARROWHEAD_SIZE, color);
-        if let Some(Shape::Path(_, paint)) = picture.shapes.last_mut() {
-            *paint = paint.with_opacity(opacity);
-        }
     } else if !context.reduced_motion || message.lost.is_some() {
         // A cross alone would not say whose message it was.
         picture.draw(Outline::Cubic(path.prefix(flight.covered)), paint);

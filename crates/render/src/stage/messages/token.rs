@@ -40,9 +40,8 @@ const CHIP_RADIUS: f64 = 14.0;
 /// could not be read.
 const MIN_PILL_SCALE: f64 = 0.7;
 const MAX_UNFOLDING_SHARE: f64 = 0.35;
-pub(in crate::stage) const INCIDENTAL_RADIUS: f64 = 3.6;
-pub(in crate::stage) const INCIDENTAL_PAINT: Paint =
-    Paint::fill(ColorToken::Inactive).with_opacity(0.7);
+pub(in crate::stage) const INCIDENTAL_RADIUS: f64 = 3.2;
+pub(in crate::stage) const INCIDENTAL_PAINT: Paint = Paint::fill(ColorToken::Inactive);
 
 /// A message in flight.
 pub(in crate::stage) enum Token {
@@ -166,20 +165,14 @@ impl Token {
     }
 
     /// Draws the token. A pill appears and grows to its full size as it is `unfolded` from 0 to 1.
-    pub(in crate::stage) fn draw(
-        &self,
-        picture: &mut Picture,
-        center: Point,
-        unfolded: f64,
-        opacity: f64,
-    ) {
+    pub(in crate::stage) fn draw(&self, picture: &mut Picture, center: Point, unfolded: f64) {
         if unfolded < MIN_PILL_SCALE {
             return;
         }
         let fill = self.fill();
         let extent = self.size() * unfolded;
         let bounds = Rect::from_center(center, extent.x, extent.y);
-        let paint = fill.paint(ColorToken::Inactive, 1.6).with_opacity(opacity);
+        let paint = fill.paint(ColorToken::Inactive, 1.6);
         let (text, size) = match self {
             Token::Chip { voter, .. } => {
                 picture.draw(Outline::Circle(center, CHIP_RADIUS), paint);
@@ -201,9 +194,7 @@ impl Token {
         let style = TextStyle::new(size, Anchor::Middle, fill.ink())
             .bold()
             .halo(0.0);
-        picture
-            .shapes
-            .push(styled_text(center, &text, style.with_opacity(opacity)));
+        picture.shapes.push(styled_text(center, &text, style));
     }
 }
 
