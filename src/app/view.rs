@@ -2,6 +2,7 @@
 
 use quorate_core::i18n::t;
 use quorate_core::key;
+use quorate_render::stage::describe_messages;
 use quorate_session::download::{DownloadIntent, Part};
 use quorate_session::{Intent, MenuId, Pane, PendingTool, Selection};
 use yew::prelude::*;
@@ -203,6 +204,13 @@ impl App {
             || first_clients.iter().all(|client| !client.is_unused);
         // The layout switcher describes the first of two stages.
         let on_fallback = (pane == Pane::First).then(|| self.on_layout_fallback.clone());
+        // During playback, they would change faster than they can be read.
+        let messages = if active.is_playing() {
+            Vec::new()
+        } else {
+            let (run, hidden) = (active.in_pane(pane).run(), panels.cluster.hidden_layers);
+            describe_messages(run, hidden, chrome.incoming_message, session.lang())
+        };
         html! {
             <StageView handle={handle.clone()} cluster={panels.cluster.clone()} layout={active.layout()} {on_fallback}
                 {selection} picks_nodes={active.pointer().picks_nodes()} {requests} {has_unused_clients}
@@ -211,7 +219,7 @@ impl App {
                 has_tool={active.pointer().armed().is_some()} played_node={chrome.played_node}
                 is_cutting={active.pointer().armed() == Some(PendingTool::Cut)}
                 incoming_message={chrome.incoming_message} fade={session.stage_fade()} paused={!active.is_playing()}
-                reduced_motion={session.reduced_motion()} {held_client}
+                reduced_motion={session.reduced_motion()} {held_client} {messages}
                 overlay={self.outlet(Outlet::StageOverlay, Html::default())} />
         }
     }

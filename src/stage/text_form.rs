@@ -24,9 +24,16 @@ pub(super) fn use_text_form(props: &StageViewProps) -> Rc<(TextForm, Html)> {
     let lang = use_app_context().lang;
     let cluster = ByIdentity(props.cluster.clone());
     use_memo(
-        (cluster, props.layout, props.paused, lang),
-        |(cluster, layout, is_paused, lang)| {
-            let text = TextForm::new(&cluster.0, *layout, *is_paused, *lang);
+        (
+            cluster,
+            props.layout,
+            props.paused,
+            props.messages.clone(),
+            lang,
+        ),
+        |(cluster, layout, is_paused, messages, lang)| {
+            let mut text = TextForm::new(&cluster.0, *layout, *is_paused, *lang);
+            text.statements.extend_from_slice(messages);
             let html = text_form_html(&text);
             (text, html)
         },

@@ -57,6 +57,9 @@ pub struct StageViewProps {
     /// Playback is paused, so transitions are shown in their final state.
     #[prop_or_default]
     pub paused: bool,
+    /// The messages in flight, in words for screen readers.
+    #[prop_or_default]
+    pub messages: Vec<String>,
     /// Puts Write and Read buttons on the clients.
     #[prop_or_default]
     pub requests: Option<ClientRequests>,

@@ -77,7 +77,7 @@ pub fn stage(
     room: Room,
     lang: Lang,
 ) -> Picture {
-    let text_form = TextForm::of_picture(cluster, layout, lang);
+    let text_form = TextForm::of_picture(run, cluster, layout, lang);
     let arrangement = Arrangement::from_layout(layout, cluster.coordinator);
     let viewport_at = |height| Viewport::from_pixels(WIDTH, height);
     let height = match room {

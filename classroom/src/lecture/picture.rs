@@ -98,7 +98,7 @@ impl Frame {
         let arrangement = Arrangement::from_layout(layout_name, cluster.coordinator);
         let layout = StageLayout::for_cluster(VIEWPORT, arrangement, &cluster, true);
         let mut picture = Picture::new(layout.viewport.width, layout.viewport.height, &title);
-        picture.text_form = Some(TextForm::of_picture(&cluster, layout_name, lang));
+        picture.text_form = Some(TextForm::of_picture(&run, &cluster, layout_name, lang));
         let frame = StageFrame::draw(&run, &cluster, &layout, lang);
         picture.shapes.extend(frame.into_shapes());
         Some(picture)

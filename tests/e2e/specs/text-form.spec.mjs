@@ -42,7 +42,9 @@ async function readStage(page) {
   const seen = normalize(drawn.join(" ")).replace(/(\d)\/(\d)/g, "$1 of $2");
   // In a node, a check mark is short for the protocol's word.
   const shorten = (phrase, value) => (seen.includes(`${value} ✓`) ? value : phrase);
-  const heard = normalize(await stage.ariaSnapshot()).replace(/(\w=\d+) (?:committed|chosen)/g, shorten);
+  // Messages are drawn on a canvas, whose text cannot be read here.
+  const tree = (await stage.ariaSnapshot()).replace(/^.*on its way from .*$/gim, "");
+  const heard = normalize(tree).replace(/(\w=\d+) (?:committed|chosen)/g, shorten);
   return { heard, seen };
 }
 
@@ -86,4 +88,10 @@ test("the logs are a table with a heading for each node and index", async ({ pag
   await expect(table.getByRole("columnheader").nth(2)).toHaveText("Index 2");
   const row = table.getByRole("row", { name: /^Node 2/ });
   await expect(row.getByRole("cell").nth(1)).toHaveText(/term 2, pending$/);
+});
+
+test("the messages in flight are listed while playback is paused", async ({ page }) => {
+  await page.goto("?lesson=paxos&step=2");
+  await skipToQuestion(page);
+  await expect(page.getByTestId("stage-text")).toContainText(/On its way from node \d to node/);
 });

@@ -61,7 +61,7 @@ pub use links::NetworkView;
 pub use messages::{DrawContext, MESSAGE_RADIUS, MessageLayer};
 use node::NodePainter;
 pub(crate) use node::down_label;
-pub use text_form::{LogTable, TextForm};
+pub use text_form::{LogTable, TextForm, describe_messages};
 
 /// The object that a shape group belongs to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -4,7 +4,7 @@ use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
 use quorate_render::layout::{Arrangement, StageLayout};
 use quorate_render::picture::Shape;
-use quorate_render::stage::{Focus, TextForm, draw_cluster};
+use quorate_render::stage::{Focus, TextForm, describe_messages, draw_cluster};
 use quorate_render::viewport::Viewport;
 use quorate_run::catalog;
 use quorate_sim::scenario::file::LayoutName;
@@ -19,10 +19,12 @@ fn example(id: &str, at_ms: u64) -> ClusterView {
 
 /// Returns all that a screen reader gets, with a line for each statement and each row of the logs.
 fn lines(cluster: &ClusterView, layout: LayoutName) -> Vec<String> {
-    let text = TextForm::of_picture(cluster, layout, Lang::En);
+    let text = TextForm::new(cluster, layout, true, Lang::En);
     let logs = text.logs.iter();
     let rows = logs.flat_map(|table| [&table.header].into_iter().chain(&table.rows));
-    let lines = text.statements.iter().cloned();
+    let clients = cluster.clients.iter().zip(&text.clients);
+    let clients = clients.filter_map(|(client, name)| (!client.is_unused).then_some(name));
+    let lines = clients.chain(&text.nodes).chain(&text.statements).cloned();
     let lines = lines.chain(rows.map(|row| row.join(" | ")));
     lines.map(|line| line.replace('\u{a0}', " ")).collect()
 }
@@ -177,4 +179,22 @@ fn large_cluster_with_long_logs_has_a_short_description() {
         table.rows[0][..2],
         ["Nodes 1–21", "19 entries, 19 committed"]
     );
+}
+
+#[test]
+fn messages_in_flight_are_grouped_and_leave_out_hidden_names() {
+    let mut run = open_scenario(&catalog::by_id("paxos-backoff").expect("the example exists"));
+    let describe = |run: &_, hidden| describe_messages(run, hidden, None, Lang::En);
+    let is_prepare = |line: &String| line.contains(": Prepare");
+    while !describe(&run, Layers::default()).iter().any(is_prepare) {
+        run.advance_to(run.next_event_at().expect("a proposer starts"));
+    }
+    let lines = describe(&run, Layers::default());
+    let broadcast = lines.iter().find(|line| is_prepare(line)).unwrap();
+    assert!(broadcast.starts_with("On its way from node"), "{broadcast}");
+    assert!(broadcast.contains(" to nodes "), "{broadcast}");
+
+    let nameless = describe(&run, Layers::default().with(Layer::MessageNames));
+    assert_eq!(nameless.len(), lines.len());
+    assert!(!nameless.iter().any(is_prepare), "{nameless:#?}");
 }

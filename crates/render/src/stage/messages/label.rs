@@ -284,7 +284,7 @@ fn draw_label(picture: &mut Picture, text: &str, bounds: Rect, message: &InFligh
 }
 
 /// Returns the write among the arguments of a label.
-fn named_write(label: &LocalizedMsg) -> Option<Command> {
+pub(in crate::stage) fn named_write(label: &LocalizedMsg) -> Option<Command> {
     label.args.iter().find_map(|(_, arg)| match arg {
         MsgArg::Command(command) => command.is_write().then_some(*command),
         MsgArg::Message(inner) => named_write(inner),

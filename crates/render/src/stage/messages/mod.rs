@@ -32,6 +32,7 @@ use crate::picture::{Paint, Picture};
 use deciding::DecidingVote;
 use flight::Flight;
 use label::Labels;
+pub(super) use label::named_write;
 use part::Part;
 use token::{INCIDENTAL_PAINT, INCIDENTAL_RADIUS, Token};
 

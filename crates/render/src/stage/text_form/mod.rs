@@ -2,24 +2,27 @@
 //!
 //! The text comes from the same [`ClusterView`] as the drawing, and leaves out the same layers. It never sees a
 //! [`StageLayout`](crate::layout::StageLayout), so it has the longest wording of each label, and also the marks for
-//! which a small stage has no room. Messages in flight are not part of the view, and the sequence diagram has them in words.
+//! which a small stage has no room. Messages in flight are not part of the view, so [`describe_messages`] takes the run.
 
 mod blocks;
 mod counts;
 mod endpoints;
 mod logs;
+mod messages;
 mod network;
 
 use quorate_core::i18n::{Lang, render, render_capitalized};
 use quorate_core::ids::{Endpoint, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
+use quorate_run::Run;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_view::stage::count::Count;
 use quorate_view::stage::flow::Chart;
 use quorate_view::stage::{ClusterView, Layer};
 
 pub use logs::LogTable;
+pub use messages::describe_messages;
 
 /// In a larger cluster, nodes that are alike are described together.
 const MAX_SEPARATE_NODES: usize = 9;
@@ -75,12 +78,19 @@ impl TextForm {
 
     /// Describes a still picture of the cluster. Unlike the stage, it has no buttons that carry the
     /// descriptions of the nodes and clients, so those are put first among the statements.
-    pub fn of_picture(cluster: &ClusterView, layout: LayoutName, lang: Lang) -> TextForm {
+    pub fn of_picture(
+        run: &Run,
+        cluster: &ClusterView,
+        layout: LayoutName,
+        lang: Lang,
+    ) -> TextForm {
         let mut text = TextForm::new(cluster, layout, true, lang);
         let clients = cluster.clients.iter().zip(&text.clients);
         let clients = clients.filter_map(|(client, name)| (!client.is_unused).then_some(name));
         let endpoints = clients.chain(&text.nodes).cloned();
         text.statements.splice(..0, endpoints);
+        text.statements
+            .extend(describe_messages(run, cluster.hidden_layers, None, lang));
         text
     }
 }
