@@ -4,6 +4,7 @@ use quorate_core::i18n::t;
 use quorate_core::key;
 use quorate_render::stage::describe_messages;
 use quorate_session::download::{DownloadIntent, Part};
+use quorate_session::extension::Controls;
 use quorate_session::{Intent, MenuId, Pane, PendingTool, Selection};
 use yew::prelude::*;
 
@@ -216,6 +217,7 @@ impl App {
                 {selection} picks_nodes={active.pointer().picks_nodes()} {requests} {has_unused_clients}
                 has_conversation={self.offers_manual_mode() && pane == active.selected_pane()}
                 selected_key={active.selected_key()}
+                can_drag={session.has_toolbar() && self.offers(Controls::Faults)}
                 has_tool={active.pointer().armed().is_some()} played_node={chrome.played_node}
                 is_cutting={active.pointer().armed() == Some(PendingTool::Cut)}
                 incoming_message={chrome.incoming_message} fade={session.stage_fade()} paused={!active.is_playing()}

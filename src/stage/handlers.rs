@@ -37,6 +37,7 @@ pub(crate) struct StageHandlers {
     pub picks_nodes: bool,
     /// A tool is armed, so a click passes through messages.
     pub has_tool: bool,
+    pub can_drag: bool,
     pub drag: Rc<RefCell<Drag>>,
     pub on_intent: Callback<Intent>,
 }
@@ -74,7 +75,7 @@ impl StageHandlers {
         let Some(p) = self.pointer_position(event) else {
             return;
         };
-        let drag_started = self.drag.borrow_mut().move_to(p);
+        let drag_started = self.can_drag && self.drag.borrow_mut().move_to(p);
         if drag_started {
             self.begin_drawing(event.pointer_id());
         }

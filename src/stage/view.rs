@@ -44,6 +44,9 @@ pub struct StageViewProps {
     pub selected_key: Option<Key>,
     /// The user is selecting nodes, for a partition or as the replicas of a request.
     pub picks_nodes: bool,
+    /// Dragging cuts links or selects nodes. It may only where a tool does the same with clicks.
+    #[prop_or_default]
+    pub can_drag: bool,
     /// The kill or cut tool is armed.
     #[prop_or_default]
     pub has_tool: bool,
@@ -141,6 +144,7 @@ pub fn StageView(props: &StageViewProps) -> Html {
         handle: props.handle.clone(),
         picks_nodes: props.picks_nodes,
         has_tool: props.has_tool,
+        can_drag: props.can_drag,
         drag,
         on_intent: context.on_intent,
     };
@@ -178,6 +182,7 @@ pub fn StageView(props: &StageViewProps) -> Html {
     let draft = props.requests.and_then(|requests| requests.draft);
     let class = classes!(
         "stage",
+        props.can_drag.then_some("draggable"),
         props.picks_nodes.then_some("picking"),
         is_at_min_height.then_some("at-min-height"),
         draft.map(|_| "picking-replicas")

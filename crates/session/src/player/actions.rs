@@ -72,7 +72,7 @@ impl Player {
 
     /// Returns `true` if the page has the toolbar, which shows the active tool and lets the user deactivate
     /// it.
-    pub(super) fn has_toolbar(&self) -> bool {
+    pub fn has_toolbar(&self) -> bool {
         self.view != View::Guided && self.embedded().is_none()
     }
 
@@ -94,7 +94,7 @@ impl Player {
     pub(crate) fn enter_mode(&mut self, mode: PointerMode) -> Result<(), LocalizedMsg> {
         if !self.has_toolbar() {
             return Err(match mode {
-                PointerMode::Partition => msg!("toast.draw_partition"),
+                PointerMode::Partition => msg!("toast.partition_elsewhere"),
                 PointerMode::Armed(PendingTool::Cut) => msg!("toast.choose_link"),
                 _ => msg!("toast.choose_node"),
             });
