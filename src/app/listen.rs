@@ -37,6 +37,13 @@ pub(super) fn global_listeners(scope: &Scope<App>, focus: &FocusTracker) -> Vec<
                 } else {
                     event.key()
                 };
+                // An embedded page has no switch that turns those off, so they belong to its stage.
+                if let Some(app) = app.as_deref().filter(|app| app.parent.is_some())
+                    && key.trim().chars().count() == 1
+                    && dom::query::<Element>(".stage:focus-within").is_none()
+                {
+                    return app.forward_key(&key);
+                }
                 // A clicker must work wherever the presenter has clicked.
                 let view = app.as_deref().map(|app| app.session.view());
                 if view != Some(View::Present) && focus.scroll_panel(&key) {

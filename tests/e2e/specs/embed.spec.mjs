@@ -270,6 +270,14 @@ test("a frame handles playback keys and ignores other shortcuts and dropped file
   await press(page, "Home");
   await host.receive("position", ({ position }) => position.ms === 0);
 
+  // Characters are shortcuts only on the stage.
+  await press(page, "1", "k");
+  await host.receive("key", ({ key }) => key === "k");
+  await expect(frame.getByTestId("node-1")).toHaveAttribute("data-status", "up");
+  await frame.getByTestId("stage").focus();
+  await press(page, "1");
+  await expect(frame.getByTestId("node-1")).toHaveAttribute("aria-pressed", "true");
+
   await press(page, ..."bcdefsvwlt/?", "ArrowRight");
   await host.receive("position", ({ position }) => position.ms > 0);
   await expect(
