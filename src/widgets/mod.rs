@@ -4,11 +4,13 @@ pub mod dialog;
 pub mod icons;
 pub mod number_field;
 
+use js_sys::{Function, Reflect};
 use quorate_core::i18n::{Lang, TextKey, render_capitalized, t};
 use quorate_core::ids::Endpoint;
 use quorate_core::msg;
 use quorate_protocol_api::view_model::SemanticColor;
-use web_sys::{HtmlInputElement, HtmlTextAreaElement};
+use wasm_bindgen::JsCast as _;
+use web_sys::{Element, HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
 use crate::browser::dom;
@@ -110,6 +112,25 @@ pub(crate) fn Switch(props: &SwitchProps) -> Html {
 pub fn selected_index(event: &Event) -> usize {
     let select: web_sys::HtmlSelectElement = event.target_unchecked_into();
     usize::try_from(select.selected_index()).unwrap_or_default()
+}
+
+/// Handles a key on a `<select>` whose options lead elsewhere. A key that would choose an option unseen opens
+/// the list instead.
+pub fn open_list(event: KeyboardEvent) {
+    let (list, key) = (event.target_unchecked_into::<Element>(), event.key());
+    let chooses = key.chars().count() == 1
+        || ["Arrow", "Page", "Home", "End"]
+            .iter()
+            .any(|it| key.starts_with(it));
+    let show = || {
+        Reflect::get(&list, &"showPicker".into())?
+            .dyn_into::<Function>()?
+            .call0(&list)
+    };
+    let is_plain = !(event.ctrl_key() || event.meta_key() || event.alt_key());
+    if chooses && is_plain && list.matches(":focus") == Ok(true) && show().is_ok() {
+        event.prevent_default();
+    }
 }
 
 /// Returns the value of the `<input>` or `<textarea>` that fired `event`.

@@ -2,11 +2,13 @@
 
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
+  EXPLORE,
   expectNodeState,
   expectPartitions,
   expectPaused,
   expectPlaying,
   openApp,
+  openEditor,
   openPaused,
   openSettings,
   pause,
@@ -154,4 +156,13 @@ test("a clicker steps forward after a click on the timeline", async ({ page }) =
   const before = await readRun(page);
   await press(page, "PageDown");
   await waitForRun(page, ({ at }) => at > before.at);
+});
+
+test("an arrow key opens the list of tasks, and not a task", async ({ page }) => {
+  await openApp(page, EXPLORE);
+  await openEditor(page);
+  const list = page.getByTestId("program-tasks");
+  await list.press("ArrowDown");
+  await expect(list.and(page.locator(":open"))).toBeVisible();
+  await expect(page.getByTestId("program-task")).toBeHidden();
 });

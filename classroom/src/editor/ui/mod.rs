@@ -7,7 +7,7 @@ mod text_area;
 
 use quorate_app::app::App;
 use quorate_app::context::{AppContext, Button, use_app_context};
-use quorate_app::widgets::{inline_markup, selected_index, use_document_flag};
+use quorate_app::widgets::{inline_markup, open_list, selected_index, use_document_flag};
 use quorate_core::i18n::{TextKey, render};
 use quorate_core::ids::NodeId;
 use quorate_core::key;
@@ -293,7 +293,7 @@ fn example_picker(examples: &[Preset], context: &AppContext) -> Html {
     });
     html! {
         <select data-testid="program-examples" aria-label={context.t(key!("editor.examples"))} data-selected-index="0"
-            {onchange}>
+            {onchange} onkeydown={open_list}>
             <option selected={true}>{ context.t(key!("editor.examples")) }</option>
             for example in examples {
                 <option key={example.id}>{ example.name.in_lang(context.lang).to_owned() }</option>
@@ -313,7 +313,7 @@ fn task_picker(solved: &CompletedSet, context: &AppContext) -> Html {
             });
     html! {
         <select data-testid="program-tasks" aria-label={context.t(key!("editor.tasks"))} data-selected-index="0"
-            {onchange}>
+            {onchange} onkeydown={open_list}>
             <option selected={true}>{ context.t(key!("editor.tasks")) }</option>
             for (index, task) in task::all().iter().enumerate() {
                 <option key={index}>

@@ -10,7 +10,7 @@ use std::rc::Rc;
 use gloo::utils::window;
 use quorate_app::app::App;
 use quorate_app::context::AppContext;
-use quorate_app::widgets::selected_index;
+use quorate_app::widgets::{open_list, selected_index};
 use quorate_app::worker::pool::{JobHandle, WorkerPool};
 use quorate_core::i18n::t;
 use quorate_core::key;
@@ -177,7 +177,7 @@ impl Component for ExperimentPanel {
         let sliders = self.experiment.sliders.iter().enumerate();
         html! {
             <div class="experiments">
-                <select data-testid="experiment-picker" aria-label={t(lang, key!("experiment.title"))}
+                <select data-testid="experiment-picker" aria-label={t(lang, key!("experiment.title"))} onkeydown={open_list}
                     onchange={link.callback(|event: Event| Msg::SelectExperiment(selected_index(&event)))}>
                     { for EXPERIMENTS.iter().map(|experiment| html! {
                         <option key={experiment.id} selected={experiment.id == self.experiment.id}>

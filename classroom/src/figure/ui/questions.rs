@@ -2,7 +2,7 @@
 
 use quorate_app::context::{AppContext, Button};
 use quorate_app::shell::sentence_separator;
-use quorate_app::widgets::{non_breaking, passage};
+use quorate_app::widgets::{non_breaking, open_list, passage};
 use quorate_core::i18n::{render, render_capitalized};
 use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
@@ -59,7 +59,7 @@ fn picker(figure: &Figure, session: &Session, context: &AppContext) -> Html {
         Some(Intent::OpenPreset(preset.id))
     });
     html! {
-        <select data-testid="figure-picker" aria-label={context.t(key!("figure.choose"))}
+        <select data-testid="figure-picker" aria-label={context.t(key!("figure.choose"))} onkeydown={open_list}
             data-selected-index={selected.to_string()} onchange={move |event| { onchange.emit(event); }}>
             { options }
         </select>
