@@ -57,7 +57,7 @@ fn crash_button(node: &NodeDetail, context: &AppContext) -> Html {
 fn timer_button(timer: &PausedTimer, lang: Lang) -> Html {
     html! {
         <Button key={action_id(timer.action)} id={action_id(timer.action)} class="timer"
-            intent={Intent::ApplyAction(timer.action)} label={render(&timer.description(), lang)}>
+            intent={Intent::ApplyAction(timer.action)} hint={render(&timer.description(), lang)}>
             { render(&timer.button_label(), lang) }
         </Button>
     }

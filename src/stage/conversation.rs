@@ -45,7 +45,7 @@ fn TargetButton(props: &TargetButtonProps) -> Html {
     html! {
         <div ref={root}>
             <Button id={format!("target-{}", action_id(target.action))} {class}
-                intent={Intent::ApplyAction(target.action)} label={target.description.clone()}>
+                intent={Intent::ApplyAction(target.action)} hint={target.description.clone()}>
                 if let Some(route) = &target.route { <b>{ route }</b> }
                 <span>{ &target.label }</span>
             </Button>
