@@ -107,11 +107,7 @@ fn status_id(answer: Option<Answer>) -> &'static str {
 pub(super) fn timing_text(op: &ClientOp, lang: Lang) -> String {
     match op.answered {
         Some((at, _)) => render(
-            &msg!(
-                "history.completed_at",
-                time = op.invoked_at,
-                duration = at.saturating_sub(op.invoked_at)
-            ),
+            &msg!("history.completed_at", time = op.invoked_at, end = at),
             lang,
         ),
         None => render(&msg!("history.invoked_at", time = op.invoked_at), lang),
