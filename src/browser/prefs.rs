@@ -69,7 +69,7 @@ pub(crate) const DARK_SCHEME_QUERY: &str = "(prefers-color-scheme: dark)";
 pub(crate) const TOUCH_QUERY: &str = "(pointer: coarse)";
 
 /// Matches if there is room for the side panel beside the stage. `base.css` lists the thresholds.
-pub(crate) const WIDE_SCREEN_QUERY: &str = "(width > 1100px)";
+pub const WIDE_SCREEN_QUERY: &str = "(width > 1100px)";
 /// A phone or a tablet, on which the stage has a minimum height.
 pub(crate) const SMALL_SCREEN_QUERY: &str = "(width <= 900px), (height <= 500px)";
 
@@ -77,6 +77,6 @@ pub(crate) fn media_query(query: &str) -> Option<MediaQueryList> {
     window().match_media(query).ok().flatten()
 }
 
-pub(crate) fn media_matches(query: &str) -> bool {
+pub fn media_matches(query: &str) -> bool {
     media_query(query).is_some_and(|list| list.matches())
 }

@@ -7,8 +7,8 @@ mod controls;
 
 use std::rc::Rc;
 
-use gloo::utils::window;
 use quorate_app::app::App;
+use quorate_app::browser::prefs;
 use quorate_app::context::AppContext;
 use quorate_app::widgets::{open_list, selected_index};
 use quorate_app::worker::pool::{JobHandle, WorkerPool};
@@ -34,9 +34,12 @@ pub(crate) fn panel(app: &App) -> Option<Html> {
     };
     let start = app.session().classroom().experiment_start.clone();
     let start = start.filter(|start| start.index == index);
+    // In a narrower panel, the labels of the wide plot would be too small.
+    let is_wide = prefs::media_matches(prefs::WIDE_SCREEN_QUERY);
+    let plot_width = if is_wide { DESKTOP_WIDTH } else { PHONE_WIDTH };
     Some(html! {
         <ExperimentPanel key={format!("{index} {start:?}")} start={start.clone()} initial_experiment={index}
-            context={app.context()} theme={app.picture_theme()} workers={app.workers().clone()} />
+            context={app.context()} theme={app.picture_theme()} workers={app.workers().clone()} {plot_width} />
     })
 }
 
@@ -63,7 +66,12 @@ pub(crate) fn default_plot(app: &App, index: usize) -> Html {
         lang: app.session().lang(),
     };
     let picture = svg::to_svg(&plot.picture(), app.picture_theme());
-    html! { <figure>{ Html::from_html_unchecked(picture.into()) }</figure> }
+    html! {
+        <figure>
+            { Html::from_html_unchecked(picture.into()) }
+            <div class="sr-only">{ controls::table(&plot) }</div>
+        </figure>
+    }
 }
 
 /// Runs per x value.
@@ -77,6 +85,7 @@ pub(crate) struct ExperimentPanelProps {
     /// The point that the guide to an article has chosen, in place of the defaults.
     pub start: Option<ExperimentStart>,
     pub theme: Theme,
+    pub plot_width: f64,
     pub workers: WorkerPool,
 }
 
@@ -151,7 +160,9 @@ impl Component for ExperimentPanel {
                 };
                 let bounds = figure.get_bounding_client_rect();
                 let fraction = (f64::from(x) - bounds.left()) / bounds.width();
-                let selected_x = self.plot_data(ctx, plot_width()).nearest_x(fraction);
+                let selected_x = self
+                    .plot_data(ctx, ctx.props().plot_width)
+                    .nearest_x(fraction);
                 return std::mem::replace(&mut self.selected_x, selected_x) != selected_x;
             }
             Msg::OpenRun(seed) => {
@@ -172,7 +183,10 @@ impl Component for ExperimentPanel {
     fn view(&self, ctx: &Context<ExperimentPanel>) -> Html {
         let lang = ctx.props().context.lang;
         let theme = ctx.props().theme;
-        let picture = svg::to_svg(&self.plot_data(ctx, plot_width()).picture(), theme);
+        let picture = svg::to_svg(
+            &self.plot_data(ctx, ctx.props().plot_width).picture(),
+            theme,
+        );
         let link = ctx.link();
         let sliders = self.experiment.sliders.iter().enumerate();
         html! {
@@ -203,16 +217,6 @@ impl Component for ExperimentPanel {
                 </details>
             </div>
         }
-    }
-}
-
-/// Returns the plot width. It is narrower on phones, to keep the labels legible.
-fn plot_width() -> f64 {
-    const MAX_PHONE_VIEWPORT_PX: f64 = 700.0;
-    let inner = window().inner_width().ok().and_then(|width| width.as_f64());
-    match inner {
-        Some(inner) if inner < MAX_PHONE_VIEWPORT_PX => PHONE_WIDTH,
-        _ => DESKTOP_WIDTH,
     }
 }
 

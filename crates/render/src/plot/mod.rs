@@ -60,7 +60,7 @@ fn curve_paint(curve: &Curve) -> Paint {
     match curve.accuracy {
         Accuracy::Exact => line(ColorToken::Accent),
         Accuracy::Approximate => line(ColorToken::Muted).dashed(DASH_PATTERN),
-        Accuracy::Claimed => line(ColorToken::Danger).dashed(DASH_PATTERN),
+        Accuracy::Claimed => line(ColorToken::Danger).dashed(&[10.0, 3.0]),
     }
 }
 
