@@ -60,6 +60,20 @@ impl IntersectionAnimation {
         shapes
     }
 
+    /// Returns the text of each group's tally, for screen readers.
+    pub fn describe_counts(&self, lang: Lang) -> [String; 2] {
+        self.pair.groups.each_ref().map(|group| {
+            let tally = self.tally(group, ColorToken::None, lang);
+            let needs = self.seats(group, lang).threshold.map(|(_, label)| label);
+            let parts = tally
+                .heading
+                .into_iter()
+                .chain(tally.result)
+                .chain(tally.detail);
+            Vec::from_iter(parts.chain(needs)).join(", ")
+        })
+    }
+
     /// Returns a node's shapes, the first of which is its disc.
     pub fn node_shapes(&self, node: NodeId, disc: Disc, lang: Lang) -> Vec<Shape> {
         let fill = self.voter_fill(node);

@@ -162,14 +162,19 @@ impl Component for IntersectionPicture {
         let x = |event: &PointerEvent| f64::from(event.client_x());
         let onpointermove = link
             .callback(move |event: PointerEvent| Msg::PointerMove(x(&event), event.pointer_id()));
+        let counts = self.animation.describe_counts(props.context.lang);
         html! {
-            <svg ref={self.root.clone()} class="quorums" viewBox={format!("0 0 {width} {height}")} role="group"
-                aria-label={props.context.t(key!("intersection.stage"))}
-                onpointerdown={link.callback(move |event: PointerEvent| Msg::PointerDown(x(&event)))} {onpointermove}
-                onpointerup={link.callback(|_| Msg::PointerUp)} onpointercancel={link.callback(|_| Msg::PointerUp)}>
-                <g>{ for self.animation.background(props.context.lang).iter().map(draw_shape) }</g>
-                { for self.animation.discs().map(|(id, disc)| self.node(ctx, id, disc)) }
-            </svg>
+            <>
+                <svg ref={self.root.clone()} class="quorums" viewBox={format!("0 0 {width} {height}")} role="group"
+                    aria-label={props.context.t(key!("intersection.stage"))}
+                    onpointerdown={link.callback(move |event: PointerEvent| Msg::PointerDown(x(&event)))}
+                    {onpointermove} onpointerup={link.callback(|_| Msg::PointerUp)}
+                    onpointercancel={link.callback(|_| Msg::PointerUp)}>
+                    <g aria-hidden="true">{ for self.animation.background(props.context.lang).iter().map(draw_shape) }</g>
+                    { for self.animation.discs().map(|(id, disc)| self.node(ctx, id, disc)) }
+                </svg>
+                <ul class="sr-only">for count in counts { <li>{ count }</li> }</ul>
+            </>
         }
     }
 }
@@ -197,6 +202,11 @@ impl IntersectionPicture {
             [false, true] => msg!("intersection.node.second", node = id),
             [true, true] => msg!("intersection.node.both", node = id),
         };
+        let text = &props.pair.nodes[id.index()];
+        let details = text.value.iter().chain(&text.note).cloned();
+        let label = details.fold(label, |first, second| {
+            msg!("stage.and", first = first, second = second)
+        });
         let pick = link.callback(move |_: MouseEvent| Msg::Click(id));
         let press = link.batch_callback(move |event: KeyboardEvent| {
             let activates = matches!(event.key().as_str(), "Enter" | " ");
@@ -212,7 +222,7 @@ impl IntersectionPicture {
                 data-testid={format!("pick-{}", id.display_number())} onclick={pick} onkeydown={press}>
                 <circle class="hit-area" cx={format_coord(disc.center.x)} cy={format_coord(disc.center.y)}
                     r={format_coord(hit_radius)} />
-                { for self.animation.node_shapes(id, disc, lang).iter().map(draw_shape) }
+                <g aria-hidden="true">{ for self.animation.node_shapes(id, disc, lang).iter().map(draw_shape) }</g>
             </g>
         }
     }
