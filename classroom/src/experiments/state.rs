@@ -7,6 +7,7 @@ use quorate_session::{Panel, View};
 use super::EXPERIMENTS;
 use crate::extension::Controller;
 
+pub(crate) const PANEL: &str = "experiments";
 /// The seed of the run that is opened on the stage as an example.
 pub(super) const SAMPLE_SEED: u64 = 1;
 
@@ -42,7 +43,7 @@ impl ExperimentStart {
 
 /// Returns the side panel that starts at the experiment with this index.
 pub const fn panel(experiment: usize) -> Panel {
-    Panel::Extension("experiments", experiment)
+    Panel::Extension(PANEL, experiment)
 }
 
 impl Controller<'_> {

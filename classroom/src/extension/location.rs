@@ -1,12 +1,15 @@
 //! Maps the classroom's state to the query of its URL. `query` has the inverse mapping.
 
 use quorate_content::Content;
+use quorate_core::i18n::t;
+use quorate_core::key;
 use quorate_session::extension::{ExtensionLocation, Overlay};
 use quorate_session::navigation::{param_name, parse_query, query_parts};
-use quorate_session::{Player, View};
+use quorate_session::{Panel, Player, View};
 
 use super::{Classroom, dialogs, query};
 use crate::activity::{Activity, RunState, Scene};
+use crate::experiments;
 use crate::landing::state::OpenPage;
 use crate::lesson::state::position::CoursePosition;
 use crate::overlap::design::Design;
@@ -40,10 +43,7 @@ impl Classroom {
                 step,
                 position.map(|position| &position.lesson.title),
             ),
-            (activity, View::Explore, _) => {
-                let title = activity.task().map(|attempt| &attempt.task.title);
-                (activity_query(activity, position), None, title)
-            }
+            (activity, View::Explore, _) => (activity_query(activity, position), None, None),
             (_, View::Present, Some(presented)) => (
                 presented.query.clone(),
                 Some(presented.slide),
@@ -60,7 +60,9 @@ impl Classroom {
             content,
             step,
             unnamed_content: unnamed_task.map(|attempt| attempt.task.id.clone()),
-            title: title.map(|title| title.in_lang(player.lang()).to_owned()),
+            title: title
+                .map(|title| title.in_lang(player.lang()).to_owned())
+                .or_else(|| activity_title(scene, player)),
             overlay,
         }
     }
@@ -92,6 +94,25 @@ impl RunState {
             attempt.query = params(&["task"]).or(attempt.query.take());
         }
     }
+}
+
+/// Returns the title of what the Explore view shows in place of a sandbox or an example.
+fn activity_title(scene: Scene, player: &Player) -> Option<String> {
+    let lang = player.lang();
+    let (name, kind) = match scene.activity {
+        _ if player.view() != View::Explore => return None,
+        Activity::Task(attempt) => return Some(attempt.task.title.in_lang(lang).to_owned()),
+        Activity::Practice(_) | Activity::Figure(_) => (player.run_name(), key!("bar.practice")),
+        Activity::Challenge(_) => (
+            scene.position?.lesson.title.in_lang(lang).to_owned(),
+            key!("exercise.title"),
+        ),
+        _ if let Some(Panel::Extension(experiments::state::PANEL, _)) = player.panel() => {
+            (player.run_name(), key!("experiment.title"))
+        }
+        Activity::Sandbox | Activity::Lesson => return None,
+    };
+    Some(format!("{name} · {}", t(lang, kind)))
 }
 
 fn lesson_query(position: &CoursePosition) -> Option<String> {

@@ -398,3 +398,15 @@ fn tools_on_a_slide_take_digits_until_the_clicker_is_pressed() {
     user.press_keys(&["PageDown"]);
     assert_eq!(user.session.active_run().pointer(), PointerMode::Select);
 }
+
+#[test]
+fn title_names_the_activity() {
+    let exercise = [("lesson", "partitions"), ("challenge", "1")];
+    for (query, kind) in [
+        (&exercise[..], "Your turn"),
+        (&[("practice", "raft")], "Practice"),
+    ] {
+        let title = open_with_query(query).session.document_title();
+        assert!(title.ends_with(&format!(" · {kind} · Quorate")), "{title}");
+    }
+}
