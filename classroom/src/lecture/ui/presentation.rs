@@ -4,7 +4,7 @@ use quorate_app::app::App;
 use quorate_app::context::{AppContext, Button, use_app_context};
 use quorate_app::dialogs::share::qr_code;
 use quorate_app::widgets::dialog::Dialog;
-use quorate_app::widgets::{inline_markup, non_breaking};
+use quorate_app::widgets::{inline_markup, non_breaking, passage};
 use quorate_core::i18n::{Lang, render, with_fallback};
 use quorate_core::{key, msg};
 use quorate_render::qr;
@@ -90,17 +90,17 @@ pub(crate) fn question_card(app: &App) -> Option<Html> {
     let scene = app.session().scene();
     let lang = app.session().lang();
     let step = shown_question(session)?;
-    Some(html! {
-        <section class={classes!("slide-card", scene.is_answer_shown().then_some("answered"))}>
+    let text = html! {
+        <>
             <h2 data-testid="slide-question">{ non_breaking(step.question.prompt.in_lang(lang)) }</h2>
             { lettered_options(step, scene.is_answer_shown(), lang) }
-            <div aria-live="polite">
-                if let Some(reason) = scene.shown_reason(lang) {
-                    <p class="slide-reason" data-testid="slide-reason">{ inline_markup(reason) }</p>
-                }
-            </div>
-        </section>
-    })
+            if let Some(reason) = scene.shown_reason(lang) {
+                <p class="slide-reason" data-testid="slide-reason">{ inline_markup(reason) }</p>
+            }
+        </>
+    };
+    let class = classes!("slide-card", scene.is_answer_shown().then_some("answered"));
+    Some(html! { <section {class}>{ passage(text) }</section> })
 }
 
 /// Renders the heading above the run of a slide. It stays during a what-if, so that the stage does not move.
@@ -149,10 +149,14 @@ pub(crate) fn closing_slide(lecture: &Lecture, session: &Session, context: &AppC
 /// room for the sequence diagram.
 fn lettered_options(step: &LessonStep, is_answer_shown: bool, lang: Lang) -> Html {
     let option = |(letter, choice): (char, &QuizOption)| {
+        let text = non_breaking(choice.text.in_lang(lang));
+        let is_answer = is_answer_shown && choice.correct;
         html! {
-            <li class={classes!((is_answer_shown && choice.correct).then_some("correct"))}
-                hidden={is_answer_shown && !choice.correct}>
-                <i>{ letter }</i><span>{ non_breaking(choice.text.in_lang(lang)) }</span>
+            <li class={classes!(is_answer.then_some("correct"))} hidden={is_answer_shown && !choice.correct}>
+                <i>{ letter }</i><span>{ text }</span>
+                if is_answer {
+                    <span class="sr-only">{ render(&msg!("presentation.answer_is", letter = letter.to_string()), lang) }</span>
+                }
             </li>
         }
     };
