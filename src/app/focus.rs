@@ -21,7 +21,7 @@ use web_sys::{Element, Event, HtmlElement, KeyboardEvent, PointerEvent};
 use super::announcements::LiveRegion;
 use super::listen;
 use super::passages::{self, Passages};
-use crate::browser::{crash, dom, url};
+use crate::browser::{crash, dom, prefs, url};
 
 /// The last focused element, with the test ids of itself and its ancestors and their openers,
 /// innermost first. A passage has those of the element that had the focus before it.
@@ -223,11 +223,11 @@ fn is_passage(element: &Element) -> bool {
 }
 
 /// Focuses `element`, and scrolls to it if it is a control. Scrolling to text could push the picture
-/// that it describes off a small screen.
+/// that it describes off a small screen, but the lowest has room for only one of them.
 fn focus(element: &HtmlElement) {
     let options = Object::new();
-    let is_text = element.tab_index() < 0;
-    let focused = Reflect::set(&options, &"preventScroll".into(), &is_text.into())
+    let stays = element.tab_index() < 0 && !prefs::media_matches(prefs::LOW_SCREEN_QUERY);
+    let focused = Reflect::set(&options, &"preventScroll".into(), &stays.into())
         .and_then(|_| Reflect::get(element, &"focus".into()))
         .and_then(|method| method.unchecked_into::<Function>().call1(element, &options));
     focused.unwrap_or_default();

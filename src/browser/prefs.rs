@@ -72,6 +72,8 @@ pub(crate) const TOUCH_QUERY: &str = "(pointer: coarse)";
 pub const WIDE_SCREEN_QUERY: &str = "(width > 1100px)";
 /// A phone or a tablet, on which the stage has a minimum height.
 pub(crate) const SMALL_SCREEN_QUERY: &str = "(width <= 900px), (height <= 500px)";
+/// A laptop at 400% zoom.
+pub(crate) const LOW_SCREEN_QUERY: &str = "(height <= 300px)";
 
 pub(crate) fn media_query(query: &str) -> Option<MediaQueryList> {
     window().match_media(query).ok().flatten()

@@ -145,8 +145,11 @@ fn tool_prompt(tool: PendingTool, suggestion: Option<Html>, lang: Lang) -> Html 
     };
     html! {
         <div key="tool" class="prompt" data-testid="tool-prompt" data-opener={opener(mode)}>
-            // The status announces a suggestion.
-            { suggestion.unwrap_or_else(|| inline_passage(t(lang, prompt).into())) }
+            // The status has announced the suggestion, and the focus needs the tool's own words.
+            <span class={classes!(suggestion.is_some().then_some("sr-only"))}>
+                { inline_passage(t(lang, prompt).into()) }
+            </span>
+            <>{ suggestion }</>
             <Button id="tool-cancel" intent={Intent::DisarmTool}>{ render(&done, lang) }</Button>
         </div>
     }

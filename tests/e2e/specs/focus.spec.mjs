@@ -73,15 +73,13 @@ for (const lesson of readLessons()) {
   });
 }
 
-test("Continue says that the run is playing, and the next caption takes the focus", async ({ page }) => {
-  const saidBy = await listen(page);
+test("after Continue, the next caption takes the focus", async ({ page }) => {
   await openApp(page, "?lesson=replication");
   const caption = page.getByTestId("lesson-caption");
   const first = await caption.textContent();
   await activate(page, "learn-next-caption");
   await expect(caption).not.toHaveText(first);
   await expectFocusOnPassageWith(page, "lesson-caption");
-  expect(await saidBy("announcement")).toContain("The run is playing.");
   await press(page, "Tab");
   await expect(page.getByTestId("learn-next-caption")).toBeFocused();
 });
@@ -111,6 +109,22 @@ test("the sandbox announces the next step, and every node that a repair restarts
   await expect.poll(() => saidBy("live-status")).toContain("Next: Press Kill");
   await press(page, "3", "k", "4", "k", "5", "k", "h");
   await expect.poll(() => saidBy("announcement")).toMatch(/3 restart.*4 restart.*5 restart/);
+});
+
+test("the suggested tool says what to do next", async ({ page }) => {
+  await openApp(page, "./");
+  await expectText(page.getByTestId("suggestion"), "Press Kill");
+  await page.getByTestId("tool-kill").press("Enter");
+  await expect(focusedPassage(page)).toHaveText("Click a node to kill or restart it");
+});
+
+test("a slide's question takes the focus, and its answer is announced", async ({ page }) => {
+  const saidBy = await listen(page);
+  await openApp(page, "?lecture=quorums&step=6");
+  await press(page, "PageDown", "PageDown");
+  await expectFocusOnPassageWith(page, "slide-question");
+  await press(page, "PageDown");
+  await expect.poll(() => saidBy("announcement")).toContain("The answer is");
 });
 
 test("the sandbox says that a blocked client's button has changed", async ({ page }) => {

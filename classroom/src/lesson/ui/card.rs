@@ -168,7 +168,9 @@ fn step_bar(lesson: &Lesson, current: usize, lang: Lang) -> Html {
 fn skip_prompt(prompt: TextKey, context: &AppContext) -> Html {
     html! {
         <p class="aside">
-            { inline_passage(context.t(prompt).into()) }{ " " }
+            { inline_passage(html! {
+                <>{ context.t(prompt) }<span class="sr-only">{ " " }{ context.t(key!("learn.wait")) }</span></>
+            }) }{ " " }
             { context.button("learn-skip", "link", key!("learn.skip"), Intent::from(LearnIntent::Skip)) }
         </p>
     }
@@ -185,9 +187,6 @@ fn caption(caption: &Caption, props: &LessonCardProps, context: &AppContext) -> 
     html! {
         <>
             { passage(html! { <p {class} lang={lang.tag()} data-testid="lesson-caption">{ inline_markup(text) }</p> }) }
-            <p class="sr-only">
-                if is_outdated { { inline_passage(context.t(key!("learn.playing")).into()) } }
-            </p>
             { caption_controls(props, context) }
         </>
     }
