@@ -1,5 +1,7 @@
 //! The sentence above the stage, and the notices beside it.
 
+use std::cell::Cell;
+
 use gloo::timers::callback::Timeout;
 use quorate_core::i18n::{Lang, render};
 use quorate_core::key;
@@ -8,7 +10,6 @@ use quorate_session::Intent;
 use quorate_session::toast::{Toast, ToastKind};
 use quorate_view::outcome::Severity;
 use quorate_view::status::{LineText, StatusText};
-use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
@@ -17,17 +18,13 @@ use crate::stage::measure::{font_scale, use_size};
 use crate::widgets::icons::{Icon, outline_icon};
 use crate::widgets::non_breaking;
 
-/// `sentence.css` chooses the largest type, up to this size at a [`font_scale`] of 1, of which `data-lines`
-/// lines fit.
-const MAX_FONT_PX: f64 = 18.8;
-const LINE_HEIGHT: f64 = 1.3;
-const MAX_LINES: u8 = 6;
+/// The size of the type at a [`font_scale`] of 1, as in `sentence.css`. A sentence that would need more than two
+/// lines is `long`, and gets smaller type.
+const FONT_PX: f64 = 18.8;
 /// The size of the remark and the advice, relative to the clauses.
 const NOTE_SCALE: f64 = 0.85;
 /// The part of a line that words fill, given bold type and ragged ends.
 const LINE_FILL: f64 = 0.92;
-/// The elements that make room for a sentence that is higher than its box.
-const SENTENCE_OWNERS: &str = ".sentence-area, .side, .presentation-footer";
 
 /// The test ids of the lead and the body of each clause.
 const CLAUSE_TEST_IDS: [[&str; 2]; 3] = [
@@ -56,30 +53,29 @@ pub struct SentenceProps {
     pub narration: Option<Narration>,
 }
 
-/// A sentence in a box of fixed height. A long one gets smaller type, so that the stage stays in place.
+/// A sentence in a box that grows only if smaller type does not make it fit, so that the stage seldom moves.
 #[component]
 pub fn SentenceView(props: &SentenceProps) -> Html {
     let lang = use_app_context().lang;
     let node = use_node_ref();
     let text = &props.text;
-    let size = use_size(node.clone());
+    let width = use_size(node.clone()).map(|(width, _)| width);
     // The type changes only with the size, and asking for it makes the browser restyle the page.
-    let scale = *use_memo(size, |size| {
-        size.map_or(1.0, |_| font_scale(node.cast::<Element>().as_ref()))
+    let scale = *use_memo(width, |width| {
+        width.map_or(1.0, |_| font_scale(node.cast::<Element>().as_ref()))
     });
-    let lines_for = |text: &StatusText| {
-        size.map_or(1, |(width, height)| {
-            line_count(text, (width / scale, height / scale))
-        })
-    };
-    let line_count = lines_for(text);
-    let has_verdict_line = line_count == 2 && lines_for(&without_verdict(text)) == 1;
-    let paragraph = use_room_for_overflow(size.map(|(_, height)| height));
+    let lines_for = |text: &StatusText| width.map_or(1, |width| line_count(text, width / scale));
+    let (line_count, rest) = (lines_for(text), without_verdict(text));
+    let class = classes!(
+        "sentence",
+        (line_count > 2).then_some("long"),
+        (line_count == 2 && lines_for(&rest) == 1).then_some("with-verdict-line")
+    );
+    let paragraph = use_greatest_height(&node, width);
     let clauses = text.lines.iter().zip(CLAUSE_TEST_IDS);
     let narration = props.narration;
     html! {
-        <div class={classes!("sentence", has_verdict_line.then_some("with-verdict-line"))} ref={node}
-            data-testid="status-line" data-kind={props.kind} data-lines={line_count.to_string()}>
+        <div {class} ref={node} data-testid="status-line" data-kind={props.kind}>
             <p ref={paragraph} class={classes!(narration.filter(|it| it.is_outdated).map(|_| "outdated"))}
                 lang={narration.map(|it| it.lang.tag())} aria-live={narration.map(|_| "polite")}
                 data-testid={narration.map(|_| "caption")}>
@@ -95,23 +91,22 @@ pub fn SentenceView(props: &SentenceProps) -> Html {
     }
 }
 
-/// Returns the reference for the text in a box of this height. If the reader's zoom or spacing makes the text
-/// higher, tells the style sheets how much room to add below the box.
+/// Returns the reference for the text in `container`, which keeps the greatest height that the text has had at
+/// this width. Sentences of different lengths would otherwise shake the stage.
 #[hook]
-fn use_room_for_overflow(box_height: Option<f64>) -> NodeRef {
+fn use_greatest_height(container: &NodeRef, width: Option<f64>) -> NodeRef {
     let text = use_node_ref();
-    let heights = use_size(text.clone()).zip(box_height);
-    let overflow = heights.map_or(0.0, |((_, height), room)| (height - room).max(0.0));
-    use_effect_with((text.clone(), overflow), |(text, overflow)| {
-        let area = text
-            .cast::<Element>()
-            .and_then(|text| text.closest(SENTENCE_OWNERS).ok()?);
-        let value = format!("{overflow}px");
-        // The stage must not be resized while the browser is still reporting sizes.
+    let greatest = use_memo(width, |_| Cell::new(0));
+    let elements = [container.clone(), text.clone()];
+    let size = use_size(text.clone());
+    use_effect_with((width, size), move |_| {
+        // The stage must not be resized while the browser is still reporting sizes. By then, the text also has
+        // the type that suits a new width.
         let timer = Timeout::new(0, move || {
-            if let Some(area) = area {
-                let style = area.unchecked_into::<HtmlElement>().style();
-                style.set_property("--sentence-overflow", &value).ok();
+            if let [Some(container), Some(text)] = elements.map(|it| it.cast::<HtmlElement>()) {
+                greatest.set(text.client_height().max(greatest.get()));
+                let value = format!("{}px", greatest.get());
+                container.style().set_property("min-height", &value).ok();
             }
         });
         move || drop(timer)
@@ -127,20 +122,15 @@ fn without_verdict(text: &StatusText) -> StatusText {
     rest
 }
 
-/// Returns the fewest lines in which `text` fits a box of this size in pixels.
-fn line_count(text: &StatusText, (width, height): (f64, f64)) -> u8 {
+/// Returns the number of lines that `text` needs in full size, at this width in pixels.
+fn line_count(text: &StatusText, width: f64) -> u8 {
     let clauses = text.lines.iter().flat_map(|it| [&it.headline, &it.body]);
     let notes = text.remarks.iter().chain(&text.advice);
     let width_em: f64 = clauses
         .map(|part| text_width(part, 1.0))
         .chain(notes.map(|note| text_width(note, NOTE_SCALE)))
         .sum();
-    let fits = |count: &u8| {
-        let lines = f64::from(*count);
-        let font_px = MAX_FONT_PX.min(height / lines / LINE_HEIGHT);
-        width_em * font_px <= width * lines * LINE_FILL
-    };
-    (1..MAX_LINES).find(fits).unwrap_or(MAX_LINES)
+    (width_em * FONT_PX / (width * LINE_FILL)).ceil() as u8
 }
 
 pub(super) fn clause_view(
@@ -175,8 +165,7 @@ pub fn toast_view(toast: Option<&Toast>, context: &AppContext) -> Html {
         let text = render(&toast.text, context.lang);
         html! {
             <>
-                // A narrow screen cuts the text off.
-                <span title={text.clone()}>{ &text }</span>
+                <span>{ text }</span>
                 { action }
                 <Button id="notice-close" class="quiet tiny" intent={Intent::CloseToast(toast.id)}
                     label={context.t(key!("dialog.close"))}>
