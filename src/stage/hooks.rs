@@ -106,6 +106,7 @@ pub(super) fn use_layout(props: &StageViewProps, size: Option<(f64, f64)>) -> Rc
     let mut layout = StageLayout::clone(&places);
     layout.focus_on(cluster);
     layout.held_client = props.held_client;
+    layout.is_at_rest = props.paused;
     let layout = Rc::new(layout);
     let is_fallback = layout.arrangement != arrangement;
     let on_fallback = props.on_fallback.clone();

@@ -57,7 +57,7 @@ pub struct StageViewProps {
     #[prop_or_default]
     pub fade: Option<f64>,
     pub reduced_motion: bool,
-    /// Playback is paused, so transitions are shown in their final state.
+    /// Playback is paused, so transitions are shown in their final state, and messages in full view.
     #[prop_or_default]
     pub paused: bool,
     /// The messages in flight, in words for screen readers.

@@ -46,6 +46,13 @@ impl DrawingArea {
         StageLayout::for_cluster(self.viewport(), arrangement, cluster, true)
     }
 
+    /// Returns the layout during playback, in which each message is exactly on its path.
+    pub fn layout_in_motion(self, cluster: &ClusterView, layout: LayoutName) -> StageLayout {
+        let mut layout = self.layout(cluster, layout);
+        layout.is_at_rest = false;
+        layout
+    }
+
     /// Returns the area that a phone gives the stage, which is higher than this one if the picture needs it.
     pub fn grown_for(self, cluster: &ClusterView, layout: LayoutName) -> DrawingArea {
         let with_height = |height| DrawingArea {

@@ -4,7 +4,7 @@
 //! partition, but not on what the nodes are doing. [`StageLayout::focus_on`] adds what changes with the
 //! events: the nodes that a flowchart's boxes stand for, the columns of the logs, and the places of the counts.
 //!
-//! Messages pass beneath the nodes and cards. A message's label is left out while it would meet another mark,
+//! Messages in motion pass beneath the nodes and cards. A message's label is left out while it would meet another mark,
 //! and so is a vote's arrow or a client's link that has no free path.
 
 pub mod cards;
@@ -114,6 +114,8 @@ pub struct StageLayout {
     faulty_links: Vec<(Endpoint, Endpoint)>,
     /// The client whose card has the button that lets its request time out.
     pub held_client: Option<ClientId>,
+    /// Whether the picture stands still, so that every message must be in full view.
+    pub is_at_rest: bool,
     /// The bounds of each side. Empty unless the nodes are in rings.
     pub regions: Vec<Rect>,
     /// The regions that are tinted, to set them off from their neighbors.
@@ -163,13 +165,13 @@ pub struct StageLayout {
 
 impl StageLayout {
     /// Lays out a cluster. Blockchain protocols ignore `arrangement` and use the block tree layout,
-    /// which is drawn in its final position if `skip_transitions` is set. A protocol without a
+    /// which is drawn in its final position if the picture `is_at_rest`. A protocol without a
     /// flowchart has rings instead.
     pub fn for_cluster(
         viewport: Viewport,
         arrangement: Arrangement,
         cluster: &ClusterView,
-        skip_transitions: bool,
+        is_at_rest: bool,
     ) -> StageLayout {
         let clients = cluster.clients.iter();
         let drawn = clients.filter(|client| viewport.has_unused_clients || !client.is_unused);
@@ -186,6 +188,7 @@ impl StageLayout {
             .map(|it| (it.id, cluster.home_of(it)));
         let blank = StageLayout {
             homes: homes.collect(),
+            is_at_rest,
             datacenter_nodes: cluster.datacenters.clone(),
             grid_width: cluster.grid_width.map(usize::from),
             has_election_timers: cluster.shows_election_timers,
@@ -197,7 +200,7 @@ impl StageLayout {
             ..StageLayout::blank(viewport, &cluster.sides, cluster.nodes.len(), &clients)
         };
         let mut layout = match &cluster.blocktree {
-            Some(tree) => blank.with_block_tree(tree, skip_transitions),
+            Some(tree) => blank.with_block_tree(tree, is_at_rest),
             None => blank.arrange(arrangement.available_for(cluster)),
         };
         layout.focus_on(cluster);
@@ -237,6 +240,7 @@ impl StageLayout {
             client_lines: Vec::new(),
             faulty_links: Vec::new(),
             held_client: None,
+            is_at_rest: false,
             regions: Vec::new(),
             shaded: Vec::new(),
             cracks: Vec::new(),

@@ -1,4 +1,4 @@
-//! The marks that a message's label must stay clear of.
+//! The marks that a message's label, and a message at rest, must stay clear of.
 
 use super::{GroupKind, ShapeGroup};
 use crate::geometry::outline::Outline;
@@ -20,18 +20,11 @@ impl Foreground {
             Shape::Path(..) => None,
             Shape::Text { .. } => Some(Outline::Rect(shape.text_bounds()?, 0.0)),
         };
-        let shapes = groups.iter().flat_map(|group| match group.kind {
-            // These have no box that comes first and holds the rest.
-            GroupKind::Seats
-            | GroupKind::Tally
-            | GroupKind::Quorum
-            | GroupKind::BandCaptions
-            | GroupKind::Log
-            | GroupKind::Steps
-            | GroupKind::Remarks => &group.shapes[..],
-            kind if kind.is_ground() => &[],
-            _ => &group.shapes[..group.shapes.len().min(1)],
+        let marks = groups.iter().filter(|group| {
+            use GroupKind::{Log, LogGrid, Remarks, Seats};
+            !group.kind.is_ground() || matches!(group.kind, Seats | Log | LogGrid | Remarks)
         });
+        let shapes = marks.flat_map(|group| &group.shapes);
         Foreground(shapes.filter_map(outline).collect())
     }
 

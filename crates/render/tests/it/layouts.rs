@@ -18,7 +18,7 @@ use quorate_view::stage::cluster_view;
 fn frame(run: &Run, name: LayoutName) -> StageFrame {
     let cluster = cluster_view(run);
     let arrangement = Arrangement::from_layout(name, cluster.coordinator);
-    let layout = StageLayout::for_cluster(STAGE_VIEWPORT, arrangement, &cluster, true);
+    let layout = StageLayout::for_cluster(STAGE_VIEWPORT, arrangement, &cluster, false);
     StageFrame::draw(run, &cluster, &layout, Lang::En)
 }
 

@@ -48,6 +48,8 @@ pub(super) struct Flight<'a> {
     /// The length of the path that lies behind the message.
     pub covered: f64,
     pub position: Point,
+    /// The message has been moved into full view, and has its full size.
+    pub is_resting: bool,
 }
 
 /// Returns the path and position of each message that the layout can show. Unless `is_detailed` is set, votes
@@ -81,6 +83,7 @@ pub(super) fn flights<'a>(
             path,
             is_on_edge: layout.flow.is_some() && usual.is_some(),
             covered: 0.0,
+            is_resting: false,
             position: path.point_at(progress(message, layout)),
         })
     };

@@ -11,11 +11,12 @@ use quorate_core::i18n::{Lang, format_command, render};
 use quorate_core::localized::{LocalizedMsg, MsgArg};
 use quorate_core::msg;
 use quorate_core::op::Command;
+use quorate_protocol_api::view_model::MessageKind;
 use quorate_view::stage::InFlightMessage;
 
 use super::flight::Flight;
 use super::token::{INCIDENTAL_RADIUS, PILL_FONT_SIZE, Token};
-use super::{DrawContext, Drawn};
+use super::{DrawContext, Drawn, resting};
 use crate::geometry::outline::Outline;
 use crate::geometry::{Point, Rect, point};
 use crate::picture::{Anchor, ColorToken, Paint, Picture, TextStyle};
@@ -29,6 +30,8 @@ const LINE_HEIGHT: f64 = 19.0;
 const PADDING: f64 = 8.0;
 /// The space between a message and its label.
 const GAP: f64 = 2.0;
+/// How many steps a label may move away from its message while playback rests, to find a free place.
+const RESTING_STEPS: u8 = 8;
 /// The number of points at which a label is tested against its message's path.
 const PATH_SAMPLES: usize = 20;
 /// Dims the lines that pass beneath a label.
@@ -135,12 +138,12 @@ impl Labels {
             .iter()
             .find(|flight| is_selected(flight))
             .map(|flight| Drawn {
-                flight,
+                flight: **flight,
                 bounds: Rect::from_center(flight.position, 0.0, 0.0).inflate(INCIDENTAL_RADIUS),
                 token: None,
             });
         let mut wanting: Vec<&Drawn> = drawn.iter().chain(&selected).collect();
-        wanting.retain(|one| is_selected(one.flight) || self.is_wanted(one, context));
+        wanting.retain(|one| is_selected(&one.flight) || self.is_wanted(one, context));
         wanting.sort_by_cached_key(|Drawn { flight, token, .. }| {
             let has_words = token.as_ref().and_then(Token::text).is_some();
             let message = &flight.message;
@@ -154,6 +157,7 @@ impl Labels {
                 message.message,
             ))
         });
+        let steps = if layout.is_at_rest { RESTING_STEPS } else { 0 };
         let mut named: Vec<&InFlightMessage> = Vec::new();
         let mut taken: Vec<Rect> = Vec::new();
         for one in wanting {
@@ -176,8 +180,9 @@ impl Labels {
                     && !context.foreground.overlaps(inner)
             };
             let placed = texts.iter().find_map(|text| {
-                let bounds = places(one, text).into_iter().find(is_free)?;
-                Some((text, bounds))
+                let places = places(one, text);
+                let moved = |by| places.map(|it| Rect::from_center(it.center() + by, it.w, it.h));
+                Some((text, resting::offsets(steps).flat_map(moved).find(is_free)?))
             });
             if let Some((text, bounds)) = placed {
                 draw_label(picture, text, bounds, message);
@@ -193,7 +198,7 @@ impl Labels {
         // A label at a crack would cover the other side.
         let is_at_crack = message.lost.is_some() && layout.are_separated(message.from, message.to);
         let is_named_by_pill = is_of_client && one.token.is_some() && message.lost.is_none();
-        let is_visible = (one.token.as_ref()).is_none_or(|token| token.has_appeared(one.flight));
+        let is_visible = (one.token.as_ref()).is_none_or(|token| token.has_appeared(&one.flight));
         is_visible
             && !(layout.block_tree.is_some() || message.queued || is_at_crack || is_named_by_pill)
     }
@@ -217,12 +222,18 @@ impl Labels {
         let pill = one.token.as_ref().and_then(Token::text);
         let text = pill.map_or_else(|| label.text.clone(), |pill| label.without(pill));
         let mut texts = shortenings(&text);
-        if let Some(start) = texts.get(1)
-            && let Some(detail) = text.strip_prefix(start.as_str())
+        let before_colon = text.split_once([':', '：']).map(|(start, _)| start);
+        if let Some(start) = texts.get(1).map(String::as_str).or(before_colon)
+            && let Some(detail) = text.strip_prefix(start)
         {
             let stacked = format!("{start}\n{}", as_detail(detail));
             // Beside a pill, two short lines stay nearer to it than a long one.
             texts.insert(usize::from(pill.is_none()), stacked);
+        }
+        // A reported value says more than any other detail.
+        if let (Some((_, value)), MessageKind::Ack) = (&label.write, message.kind) {
+            let kept = texts.iter().take_while(|it| it.contains(value)).count();
+            texts.splice(kept..kept, (kept > 0).then(|| value.clone()));
         }
         if text.starts_with(label.name()) {
             texts.push(label.name().to_owned());

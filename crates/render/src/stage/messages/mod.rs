@@ -4,7 +4,7 @@
 //! Every layout animates a message in the same way. `part` classifies it by its relation to the counts on the
 //! stage, `path` finds its curve in the layout, and `flight` computes its position. `token` draws it as a
 //! pill or a chip, or `markers` as a small symbol if the stage is crowded. `label` adds the text that does
-//! not fit into a token.
+//! not fit into a token. While playback rests, `resting` moves each token into full view.
 //!
 //! Positions depend only on the run's cursor. State is kept between frames only as a cache.
 
@@ -14,6 +14,7 @@ mod label;
 pub(super) mod markers;
 mod part;
 mod path;
+mod resting;
 pub(super) mod token;
 
 use quorate_core::i18n::Lang;
@@ -26,7 +27,7 @@ use quorate_view::stage::{InFlightMessage, Layer, in_flight_messages};
 
 use super::{Foreground, countdowns, keys};
 use crate::geometry::outline::{MarkerShape, Outline};
-use crate::geometry::{Point, Rect};
+use crate::geometry::{Point, Rect, point};
 use crate::layout::StageLayout;
 use crate::picture::{Paint, Picture};
 use deciding::DecidingVote;
@@ -78,7 +79,7 @@ pub struct MessageLayer {
 
 /// A message that has been drawn, with the box that it covers.
 struct Drawn<'a> {
-    flight: &'a Flight<'a>,
+    flight: Flight<'a>,
     bounds: Rect,
     token: Option<Token>,
 }
@@ -149,18 +150,21 @@ impl MessageLayer {
         }
         let has_tokens = layout.has_tokens() && prominent.len() <= MAX_TOKENS;
         let mut drawn: Vec<Drawn> = Vec::new();
-        for flight in prominent {
-            let message = &flight.message;
+        for mut flight in prominent.into_iter().copied() {
+            let message = flight.message;
             let token = (has_tokens && !message.queued)
-                .then(|| Token::of(run, flight, self.labels.get(message), context));
+                .then(|| Token::of(run, &flight, self.labels.get(&message), context));
+            let is_shown = |token: &&Token| message.lost.is_none() && token.has_appeared(&flight);
+            if let Some(token) = token
+                .as_ref()
+                .filter(|it| layout.is_at_rest && is_shown(it))
+            {
+                flight.rest(token.size(), &drawn, context);
+                self.positions.retain(|(id, _)| *id != message.message);
+                self.positions.push((message.message, flight.position));
+            }
             let token = token.map(|token| token.among(flight.position, &drawn));
-            let size = token.as_ref().map_or(
-                Point {
-                    x: 2.0 * r,
-                    y: 2.0 * r,
-                },
-                Token::size,
-            );
+            let size = token.as_ref().map_or(point(r, r) * 2.0, Token::size);
             drawn.push(Drawn {
                 flight,
                 bounds: Rect::from_center(flight.position, size.x, size.y),
@@ -197,7 +201,7 @@ impl MessageLayer {
 /// Draws the line of a message. A token gets an arrow along its whole path. A marker gets only a trail behind
 /// it, and so does a token on a flowchart's edge, which is already an arrow.
 fn draw_line(picture: &mut Picture, drawn: &Drawn, has_stage: bool, context: DrawContext) {
-    let (layout, flight) = (context.layout, drawn.flight);
+    let (layout, flight) = (context.layout, &drawn.flight);
     let Flight { message, path, .. } = *flight;
     if message.queued {
         return;

@@ -31,6 +31,8 @@ const PILL_HEIGHT: f64 = 25.0;
 const MAX_PILL_WIDTH: f64 = 172.0;
 /// A pill may be this wide on any link, which is enough for a value.
 const MIN_PILL_ROOM: f64 = 84.0;
+/// A pill may be this wide in any lane of the logs, which is enough for "AppendEntries".
+const MIN_LANE_ROOM: f64 = 106.0;
 /// In a larger cluster, the pills of a broadcast would cover each other if they held more than a word.
 const MAX_NODES_WITH_LONG_PILLS: usize = 5;
 /// The size of a pill whose words do not fit, or are hidden.
@@ -150,6 +152,7 @@ impl Token {
     /// broadcast start close together, so wider ones grow more slowly. A chip always has its full size.
     pub(super) fn unfolded(&self, flight: &Flight) -> f64 {
         let half_width = match self {
+            _ if flight.is_resting => return 1.0,
             Token::Pill { text, size, .. } => text_width(text, *size) / 2.0,
             // Otherwise it would appear alone, before the pill whose words it leaves visible.
             Token::BlankPill(_) => BLANK_PILL_SIZE.x,
@@ -258,7 +261,7 @@ impl Pill<'_> {
 
     /// Returns the width that is left to the text.
     fn room(&self) -> f64 {
-        let path = self.flight.path;
+        let (layout, path) = (self.context.layout, self.flight.path);
         // On a short link, the nodes would hide both ends of a long name, unless they are above and below it.
         let flatness = (path.end() - path.point_at(0.0)).normalize().x.abs();
         let width = if self.is_of_client() {
@@ -266,7 +269,10 @@ impl Pill<'_> {
         } else {
             (path.length() / flatness.max(0.5)).clamp(MIN_PILL_ROOM, MAX_PILL_WIDTH)
         };
-        width - 2.0 * PILL_PADDING
+        let lane = layout.log_grid.as_ref().map_or(width, |grid| {
+            (layout.viewport.width - grid.left_of(grid.columns.len())).max(MIN_LANE_ROOM)
+        });
+        width.min(lane) - 2.0 * PILL_PADDING
     }
 
     /// Returns what the pill could say, longest first.

@@ -22,7 +22,7 @@ fn open_raft() -> (Demo, NodeId) {
 fn next_frame(demo: &mut Demo) -> StageFrame {
     demo.wait(4);
     let cluster = cluster_view(&demo.run);
-    let layout = WIDE.layout(&cluster, LayoutName::Chart);
+    let layout = WIDE.layout_in_motion(&cluster, LayoutName::Chart);
     StageFrame::draw(&demo.run, &cluster, &layout, Lang::En)
 }
 

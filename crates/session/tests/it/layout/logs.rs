@@ -155,7 +155,7 @@ fn entry_ends_in_its_cell_and_replies_at_the_leader_or_its_count() {
                 continue;
             }
             let cluster = cluster_view(&demo.run);
-            let layout = BESIDE_CARD.layout(&cluster, LayoutName::Logs);
+            let layout = BESIDE_CARD.layout_in_motion(&cluster, LayoutName::Logs);
             let grid = layout.log_grid.as_ref().expect("the logs fit");
             let frame = StageFrame::draw(&demo.run, &cluster, &layout, Lang::En);
             for message in &messages {
@@ -374,7 +374,7 @@ fn entry_beyond_the_end_of_a_log_stays_out_of_its_cells() {
                 continue;
             };
             let cluster = cluster_view(&demo.run);
-            let layout = BESIDE_CARD.layout(&cluster, LayoutName::Logs);
+            let layout = BESIDE_CARD.layout_in_motion(&cluster, LayoutName::Logs);
             let grid = layout.log_grid.as_ref().expect("the logs fit");
             let row = layout.node(follower).expect("the node has a row");
             let cell = grid.cell_of(first_slot, row).expect("the slot is in view");

@@ -24,7 +24,7 @@ fn watch_labels(demo: &mut Demo, area: DrawingArea) -> BTreeSet<String> {
     for _ in 0..100 {
         demo.wait(3);
         let cluster = cluster_view(&demo.run);
-        let layout = area.layout(&cluster, LayoutName::Ring);
+        let layout = area.layout_in_motion(&cluster, LayoutName::Ring);
         let frame = StageFrame::draw(&demo.run, &cluster, &layout, Lang::En);
         in_flight_messages(&demo.run, &mut in_flight);
         in_flight.retain(|message| !message.background);
@@ -134,7 +134,7 @@ fn no_pill_is_too_small_to_read_in_any_layout() {
         let mut sizes = Vec::new();
         for _ in 0..100 {
             let cluster = cluster_view(&demo.run);
-            let layout = LAPTOP.layout(&cluster, name);
+            let layout = LAPTOP.layout_in_motion(&cluster, name);
             let frame = StageFrame::draw(&demo.run, &cluster, &layout, Lang::En);
             for shape in &frame.moving.picture.shapes {
                 if let Shape::Text { style, .. } = shape {

@@ -95,7 +95,7 @@ fn messages_do_not_cross_the_crack() {
     let mut demo = open("vote", 7);
     demo.partition(2, |node| node % 2);
     demo.write(0);
-    let layout = layout(&demo);
+    let layout = LAPTOP.layout_in_motion(&cluster_view(&demo.run), LayoutName::Ring);
     let mut furthest = 0.0;
     for _ in 0..300 {
         demo.wait(1);
