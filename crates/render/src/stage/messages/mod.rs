@@ -48,7 +48,7 @@ const LINE_WIDTH: f64 = 1.6;
 /// highlighted. A fainter line would have too little contrast.
 const THIN_LINE_WIDTH: f64 = 1.0;
 const ARROWHEAD_SIZE: f64 = 11.0;
-/// The arrow of a message to a log cell stops this far before the end of its path, to avoid the cell's text.
+/// The arrow of a message to a log cell stops up to this far before the end of its path, to avoid the cell's text.
 const CELL_SHORTFALL: f64 = 20.0;
 
 /// The context in which moving objects are drawn.
@@ -211,11 +211,11 @@ fn draw_line(picture: &mut Picture, drawn: &Drawn, has_stage: bool, context: Dra
     let is_thin = !has_stage || message.lost.is_some();
     let paint = Paint::line(color, if is_thin { THIN_LINE_WIDTH } else { LINE_WIDTH });
     if !flight.is_on_edge && token.is_some_and(|it| it.has_appeared(flight)) {
-        let mut grid = layout.log_grid.iter();
-        let arrow = if grid.any(|grid| path.end().x < grid.left_of(grid.columns.len())) {
-            path.prefix(path.length() - CELL_SHORTFALL)
-        } else {
-            path
+        let arrow = match &layout.log_grid {
+            Some(grid) if path.end().x < grid.left_of(grid.columns.len()) => {
+                path.prefix(path.length() - CELL_SHORTFALL.min(grid.cell_width() / 4.0))
+            }
+            _ => path,
         };
         let shaft = arrow.prefix(arrow.length() - 0.8 * ARROWHEAD_SIZE);
         if !layout.has_line(message.from, message.to) {

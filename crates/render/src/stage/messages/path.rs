@@ -151,7 +151,7 @@ impl<'a> PathFinder<'a> {
     }
 
     /// Returns a message's path through the lane of the log layout. A message with entries ends in the cell
-    /// of the first one. A vote, or any other message, ends after the last column of its recipient's row.
+    /// of the first new one. A vote, or any other message, ends after the last column of its recipient's row.
     fn in_lane(
         &self,
         grid: &LogGrid,
@@ -207,17 +207,28 @@ impl<'a> PathFinder<'a> {
         between.min_by(|a, b| (a - start.y).abs().total_cmp(&(b - start.y).abs()))
     }
 
-    /// Returns the cell for the first entry that a message carries. An entry that is beyond the end of a log has
+    /// Returns the cell for a message's first entry that its receiver lacks. An entry that is beyond the end of a log has
     /// none unless it will be stored, since an arrow into that cell would suggest that the log can have a gap.
     fn target_cell(&self, grid: &LogGrid, message: &InFlightMessage) -> Option<Rect> {
         let receiver = message.to.node()?;
+        let follows_gap =
+            |slot: Slot| slot > 0 && self.content(receiver, slot - 1) == SlotContent::Empty;
         let slot = match transfer_in(self.run, message.message)? {
             LogTransfer::Entries { first_slot, .. }
-                if message.effect.is_none() && self.follows_gap(receiver, first_slot) =>
+                if message.effect.is_none() && follows_gap(first_slot) =>
             {
                 return None;
             }
-            LogTransfer::Entries { first_slot, .. } => first_slot,
+            LogTransfer::Entries {
+                first_slot, count, ..
+            } => {
+                let sender = message.from.node()?;
+                let is_new =
+                    |slot: &Slot| self.content(receiver, *slot) != self.content(sender, *slot);
+                (first_slot..first_slot + count)
+                    .find(is_new)
+                    .unwrap_or(first_slot)
+            }
             LogTransfer::Snapshot { end } => end.checked_sub(1)?,
         };
         let row = self.layout.node(receiver)?;
@@ -225,10 +236,8 @@ impl<'a> PathFinder<'a> {
         (column < grid.columns.len()).then(|| grid.cell(column, row))
     }
 
-    /// Returns whether `node` stores nothing in the slot before `slot`.
-    fn follows_gap(&self, node: NodeId, slot: Slot) -> bool {
+    fn content(&self, node: NodeId, slot: Slot) -> SlotContent {
         let durable = &self.run.cursor().world.nodes[node.index()].durable;
-        let content = |slot| self.run.protocol().slot_content(durable, slot);
-        slot.checked_sub(1).map(content) == Some(SlotContent::Empty)
+        self.run.protocol().slot_content(durable, slot)
     }
 }
