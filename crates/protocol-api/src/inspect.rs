@@ -205,6 +205,8 @@ pub enum LogTransfer {
     },
     /// The state that results from all slots below `end`.
     Snapshot { end: Slot },
+    /// No entries, but the news that all slots below `end` are committed.
+    CommitIndex { end: Slot },
 }
 
 impl LogTransfer {

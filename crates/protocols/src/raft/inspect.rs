@@ -136,8 +136,10 @@ impl Inspect for Raft {
             Message::AppendEntries {
                 prev_log_index,
                 entries,
+                leader_commit: end,
                 ..
-            } => transfer_of(*prev_log_index, entries),
+            } => transfer_of(*prev_log_index, entries)
+                .or(Some(LogTransfer::CommitIndex { end: *end })),
             Message::InstallSnapshot { snapshot, .. } => {
                 Some(LogTransfer::Snapshot { end: snapshot.end })
             }

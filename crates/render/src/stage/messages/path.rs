@@ -230,6 +230,7 @@ impl<'a> PathFinder<'a> {
                     .unwrap_or(first_slot)
             }
             LogTransfer::Snapshot { end } => end.checked_sub(1)?,
+            LogTransfer::CommitIndex { .. } => return None,
         };
         let row = self.layout.node(receiver)?;
         let column = grid.column_of(slot);

@@ -3,8 +3,8 @@
 
 use quorate_core::i18n::{format_command, render};
 use quorate_core::ids::NodeId;
-use quorate_core::msg;
 use quorate_core::op::Command;
+use quorate_core::{key, msg};
 use quorate_protocol_api::inspect::LogTransfer;
 use quorate_protocol_api::view_model::MessageKind;
 use quorate_run::Run;
@@ -333,8 +333,8 @@ impl Pill<'_> {
         transfer_in(self.run, self.flight.message.message)
     }
 
-    /// Returns the pill's text in the log layout: the entries or the snapshot that the message carries, or
-    /// the number of a repeated request. Returns `None` for other messages and layouts.
+    /// Returns the pill's text in the log layout: the entries, the snapshot or the new commit index that
+    /// the message carries, or the number of a repeated request. Returns `None` for other messages and layouts.
     fn in_logs(&self) -> Option<String> {
         let (grid, lang) = (self.context.layout.log_grid.as_ref()?, self.context.lang);
         let message = &self.flight.message;
@@ -347,6 +347,13 @@ impl Pill<'_> {
             ));
         }
         Some(match self.transfer()? {
+            LogTransfer::CommitIndex { end } => {
+                self.decision()?;
+                render(
+                    &msg!("logs.mark", name = key!("logs.commit_index"), index = end),
+                    lang,
+                )
+            }
             LogTransfer::Snapshot { end } => {
                 render(&msg!("logs.snapshot_of", indices = indices(0..end)), lang)
             }
