@@ -88,17 +88,6 @@ impl StageLayout {
         Some(places)
     }
 
-    /// Orders the clients in a row above a ring like their nodes, so that their lines do not cross.
-    pub(super) fn order_client_row(&mut self, side: &Side) {
-        let places: Vec<Rect> = side.clients.iter().map(|it| self.clients[it]).collect();
-        if places.iter().all(|place| place.y == places[0].y) {
-            let x = |client: &ClientId| self.nodes[self.homes[client].index()].center.x;
-            let mut clients = side.clients.clone();
-            clients.sort_by(|a, b| x(a).total_cmp(&x(b)));
-            self.set_clients(&clients, places);
-        }
-    }
-
     /// Returns the lines of the clients beside a ring. One that would seem to end at another node or client is
     /// left out.
     pub(super) fn find_client_lines(&self, cluster: &ClusterView) -> Vec<ClientLine> {

@@ -123,10 +123,8 @@ impl StageLayout {
                 .extend(ring.summary().map(|place| (nodes, place)));
         }
         for (area_index, (side, columns)) in client_columns.iter().enumerate() {
-            match columns[..] {
-                _ if !self.has_level_clients(side) => {}
-                [] => self.order_client_row(side),
-                _ => self.level_clients(side, columns, area_index),
+            if self.has_level_clients(side) && !columns.is_empty() {
+                self.level_clients(side, columns, area_index);
             }
         }
     }

@@ -183,8 +183,11 @@ impl StageLayout {
 
     /// Places the clients and the card areas in a horizontal band below the rows, and returns the rest of
     /// `stage`. Of two sides, the first gets its own band above the rows, if the rows can spare the height.
+    /// Otherwise the one band is above them if only that side has clients, whose requests would cross the crack.
     pub(super) fn place_log_bands(&mut self, stage: Rect) -> Rect {
+        let mut is_above = false;
         if let [first, second] = &self.log_sides()[..] {
+            is_above = second.clients.is_empty();
             let mut divided = self.clone();
             let rest = divided.place_band(first, stage, true);
             let rest = divided.place_band(second, rest, false);
@@ -193,7 +196,7 @@ impl StageLayout {
                 return rest;
             }
         }
-        self.place_band(&self.whole_side(), stage, false)
+        self.place_band(&self.whole_side(), stage, is_above)
     }
 
     /// Fills a band at the top or the bottom of `bounds`, and returns the rest. The clients are on the right,
