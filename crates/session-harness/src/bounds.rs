@@ -402,6 +402,7 @@ impl<'a> RenderedStage<'a> {
                 {
                     true
                 }
+                ColorToken::RivalSoft if node.labels.holds_rival => true,
                 ColorToken::Success => !is_undecided && own.any(Tally::is_decision),
                 ColorToken::Accent | ColorToken::Rival => own.next().is_some(),
                 ColorToken::Danger => node.is_byzantine() && own.next().is_some(),

@@ -132,8 +132,7 @@ pub struct StageLayout {
     pub cards: Vec<(Card, Rect)>,
     /// The Byzantine nodes. Their messages stay prominent even while a count has the attention.
     pub(crate) liars: NodeSet,
-    /// The write that competes with another in the spotlight's pair. Its proposals are drawn in
-    /// the rival's color.
+    /// The write that competes with another. Its proposals are drawn in the rival's color.
     pub(crate) rival_write: Option<Command>,
     /// Groups of nodes that are too small for labels, each with the place of its summary.
     pub summaries: Vec<(NodeSet, Rect)>,
@@ -309,8 +308,7 @@ impl StageLayout {
             .filter(|(a, b)| !self.are_separated(*a, *b))
             .collect();
         self.faulty_links.sort_unstable();
-        let pair = cluster.spotlight.pair.as_ref();
-        self.rival_write = pair.and_then(|pair| pair.rival_write);
+        self.rival_write = cluster.spotlight.rival_write;
         self.place_cards(cluster);
     }
 

@@ -88,7 +88,7 @@ pub(super) fn quorum<'a>(
         Some((pair, index)) if pair.counts[index].is_won() => Some((
             &pair.counts[index],
             pair.members()[index],
-            count.pair_hue(pair),
+            count.pair_hue(&cluster.spotlight),
         )),
         Some(_) => None,
         None => {

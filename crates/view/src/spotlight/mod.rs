@@ -31,7 +31,7 @@ use crate::outcome::{
 };
 use choice::SideAttempts;
 pub use pair::{QuorumPair, Relation};
-use pairing::PairFinder;
+use pairing::{PairFinder, rival_proposal};
 pub use quorum::QuorumSize;
 use scene::{ChosenScene, SceneBuilder};
 pub use scene::{Scene, Topic};
@@ -79,6 +79,8 @@ pub struct Spotlight {
     pub attempts: Vec<Attempt>,
     /// An attempt on the stage and the one that explains it, which need not be among `attempts`.
     pub pair: Option<QuorumPair>,
+    /// The later of two writes that compete for one slot, which has a color of its own.
+    pub rival_write: Option<Command>,
     pub unlearned_choice: Option<UnlearnedChoice>,
     /// A vote that no client asked for and that can still succeed, whether or not a side shows it.
     pub(crate) ongoing_vote: Option<TallyView>,
@@ -109,8 +111,11 @@ impl Spotlight {
             .iter()
             .filter_map(|it| it.attempts.latest_internal_vote());
         let scenes: Vec<Scene> = chosen.iter().map(|chosen| chosen.scene).collect();
+        let pair = find_pair(tallies, judge, assessor, &scenes, &attempts);
+        let rival_write = pair.as_ref().and_then(|pair| pair.rival_write);
         Spotlight {
-            pair: find_pair(tallies, judge, assessor, &scenes, &attempts),
+            pair,
+            rival_write: rival_write.or_else(|| rival_proposal(run)),
             unlearned_choice: UnlearnedChoice::at_cursor(run),
             scenes,
             requests,

@@ -4,7 +4,9 @@ use std::cmp::Reverse;
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::Command;
+use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::tally::{Subject, Tally, TallyOutcome, VoteKind};
+use quorate_run::Run;
 use quorate_run::record::TallyRecord;
 use quorate_run::tallies::Tallies;
 
@@ -202,8 +204,9 @@ impl<'a> PairFinder<'a> {
             let first = self.judge.first_disputed_command();
             counts.sort_by_key(|shown| (shown.tally.subject.command() != first, shown.step));
         }
+        let proposed = rival_proposal(self.tallies.run).filter(|_| relation != Relation::Conflict);
         QuorumPair {
-            rival_write: self.rival_write(&counts),
+            rival_write: proposed.or_else(|| self.rival_write(&counts)),
             ..self.pair(counts, relation)
         }
     }
@@ -211,11 +214,6 @@ impl<'a> PairFinder<'a> {
     /// Returns the later of two writes that race for one slot, which gets a color of its own. A write that began
     /// after the other was decided is no rival, unless it is decided too.
     fn rival_write(&self, counts: &[Attempt; 2]) -> Option<Command> {
-        let mut counts = counts.each_ref();
-        // Proposers overtake each other's numbers, but a value keeps its color.
-        if !counts.iter().all(|it| it.is_won()) {
-            counts.sort_by_key(|it| self.start(&it.tally, it.step));
-        }
         let [earlier, later] = counts;
         let (first, second) = (earlier.tally.subject.write()?, later.tally.subject.write()?);
         let is_race = if earlier.has_decided() {
@@ -248,6 +246,20 @@ impl<'a> PairFinder<'a> {
             ..self.judge.attempt(record, &[], &[])
         })
     }
+}
+
+/// Returns the second write that was proposed for the latest slot, if the nodes are acceptors. They keep it
+/// after its count is gone, and other proposers adopt it, so its color cannot depend on the counts on the stage.
+pub(super) fn rival_proposal(run: &Run) -> Option<Command> {
+    run.protocol().extensions().acceptors?;
+    let records = run.trace().tallies.before(run.position().step);
+    let tallies = records.take(MAX_RECORDS_SEARCHED).map(|it| &it.tally);
+    let proposals = Vec::from_iter(tallies.filter(|it| is_proposal(it)).map(|it| it.subject));
+    let slot = proposals.first()?.slot();
+    let in_slot = proposals.iter().rev().filter(|it| it.slot() == slot);
+    let mut writes = in_slot.filter_map(|it| it.write());
+    let first = writes.next()?;
+    writes.find(|write| *write != first)
 }
 
 /// Returns whether a tally counts the acceptances of a numbered proposal.

@@ -135,7 +135,6 @@ impl NodeLabeler<'_> {
         });
         let lost = || self.lost_write(node).map(UnappliedWrite::Lost);
         let (stored, write) = self.stored_write(node, view).unzip();
-        let rival = self.spotlight.pair.as_ref().and_then(|it| it.rival_write);
         let acceptors = run.protocol().extensions().acceptors;
         let acceptor = acceptors.map(|it| it.acceptor_state(durable));
         let learned = applied.filter(|_| acceptor.as_ref().is_some_and(|it| it.has_learned));
@@ -149,7 +148,7 @@ impl NodeLabeler<'_> {
             learned: learned.map(|write| self.decided_hue(write)),
             is_decided: applied.is_some_and(|command| self.is_decided(command)),
             write: write.or_else(lost),
-            holds_rival: stored.is_some() && stored == rival,
+            holds_rival: stored.is_some() && stored == self.spotlight.rival_write,
         }
     }
 

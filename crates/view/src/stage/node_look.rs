@@ -122,7 +122,7 @@ impl ClusterView {
             let count = counts
                 .iter()
                 .find(|count| count.pair_index == Some(index))?;
-            Some(count.pair_hue(pair))
+            Some(count.pair_hue(&self.spotlight))
         };
         let hues = [hue(0)?, hue(1)?];
         pair.shared().contains(node.id).then_some(hues)

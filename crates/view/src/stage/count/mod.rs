@@ -85,10 +85,11 @@ pub enum Hue {
 }
 
 impl Hue {
-    /// Chooses the color of an attempt. `pair_index` is its place in `pair`.
-    fn of(attempt: &Attempt, pair: Option<&QuorumPair>, pair_index: Option<usize>) -> Hue {
+    /// Chooses the color of an attempt. `pair_index` is its place in the spotlight's pair.
+    fn of(attempt: &Attempt, spotlight: &Spotlight, pair_index: Option<usize>) -> Hue {
+        let pair = spotlight.pair.as_ref();
         let write = attempt.tally.subject.write();
-        let is_rival_write = write.is_some() && write == pair.and_then(|pair| pair.rival_write);
+        let is_rival_write = write.is_some() && write == spotlight.rival_write;
         let is_later_rival =
             pair.is_some_and(QuorumPair::is_contest) && pair_index == Some(QuorumPair::LATER);
         let is_second_winner = is_later_rival && pair.is_some_and(|it| it.conflict().is_some());
@@ -140,7 +141,7 @@ pub(crate) fn counts(
             && pair.is_some_and(QuorumPair::is_contest)
             && attempt.tally.subject.command().is_some();
         Count {
-            hue: Hue::of(attempt, pair, pair_index),
+            hue: Hue::of(attempt, spotlight, pair_index),
             pair_index,
             is_background,
             names_collector: has_rival || counting == Counting::EveryNode,
@@ -218,12 +219,12 @@ impl Count {
         (attempt.is_won() && self.is_current()).then(|| attempt.tally.counted_voters())
     }
 
-    /// Returns the color of the phase of this count that is in `pair`. For example, if a Paxos proposer now
+    /// Returns the color of the phase of this count that is in the pair. For example, if a Paxos proposer now
     /// counts acceptances but its promises are paired, this is the color of the promises.
-    pub fn pair_hue(&self, pair: &QuorumPair) -> Hue {
-        let index = self.pair_index;
-        let attempt = index.map_or(&self.attempt, |index| &pair.counts[index]);
-        Hue::of(attempt, Some(pair), index)
+    pub fn pair_hue(&self, spotlight: &Spotlight) -> Hue {
+        let paired = spotlight.pair.as_ref().zip(self.pair_index);
+        let attempt = paired.map_or(&self.attempt, |(pair, index)| &pair.counts[index]);
+        Hue::of(attempt, spotlight, self.pair_index)
     }
 
     /// Returns whether the votes still matter, so that they are marked on the nodes and the links.
