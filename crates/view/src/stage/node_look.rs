@@ -4,6 +4,7 @@
 //! them. The logs layout shows the colors in its cells instead.
 
 use crate::spotlight::QuorumPair;
+use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::Command;
@@ -329,10 +330,17 @@ impl Count {
         cluster: &ClusterView,
     ) -> Option<LocalizedMsg> {
         let exchange = self.traffic.exchange(node.id);
-        let collector = self.attempt.tally.collector;
         let is_missed = exchange.ask == Transit::Lost && node.status != NodeStatus::Down;
+        let tally = &self.attempt.tally;
+        let is_beyond_cut = |it: &NodeId| self.traffic.exchange(*it).loss == Some(LossReason::Cut);
         match exchange.loss.filter(|_| is_missed)? {
-            LossReason::Cut if !cluster.is_cut(collector.into(), node.id.into()) => {
+            // It is the collector that was cut off.
+            LossReason::Cut
+                if tally.is_quorum(tally.voters.iter().filter(is_beyond_cut).collect()) =>
+            {
+                None
+            }
+            LossReason::Cut if !cluster.is_cut(tally.collector.into(), node.id.into()) => {
                 Some(msg!("flow.was_cut_off"))
             }
             LossReason::ReceiverDown => Some(msg!("flow.was_down")),
