@@ -144,6 +144,8 @@ test.describe("on a small screen in Chinese", () => {
       await expectText(page.getByTestId("lesson-answer"), "答对了");
       await expectText(page.getByTestId("card"), /[\u4e00-\u9fff]{8}/);
       await expect(page.getByTestId("learn-next")).toBeVisible();
+      if ((await page.getByTestId("learn-next").textContent()) === "为什么？")
+        await activateWithKeyboard(page, "learn-next");
       await activateWithKeyboard(page, "learn-next");
     }
     await expectText(page.getByTestId("learn-next"), "偶数个节点");

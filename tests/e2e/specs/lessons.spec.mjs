@@ -1,6 +1,6 @@
 // Plays lessons to the end, including their exercises, and checks that nothing overflows on the way.
 
-import { answerStep, expectLessonStep, press, skipToQuestion, waitForFrames } from "../support/app.mjs";
+import { answerStep, expectLessonStep, leaveAnswer, press, skipToQuestion, waitForFrames } from "../support/app.mjs";
 import { LAPTOP, PHONE, readLessons } from "../support/data.mjs";
 import { expect, SOAK, test } from "../support/fixtures.mjs";
 import { findLessonOverflow } from "../support/layout.mjs";
@@ -50,7 +50,7 @@ async function playSteps(page, { id, steps }, lang) {
     await expect(page.getByTestId("lesson-answer").getByText(answer, { exact: true })).toBeVisible();
     if (hasHistory) await expect(history).toBeVisible();
     await expectNoOverflow(page, `answer ${index + 1}`);
-    await click(page, "learn-next");
+    await leaveAnswer(page);
   }
   await expect(page.getByTestId("lesson-question")).toHaveCount(0);
   await expectNoOverflow(page, "the end of the lesson");

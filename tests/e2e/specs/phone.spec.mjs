@@ -83,6 +83,27 @@ const stageSize = async (page) => {
 
 // ---- Lessons ----
 
+/** Returns whether the last line of the explanation is on the screen, with nothing on top of it. */
+const isEndOfWhyInView = (page) =>
+  page
+    .locator(".lesson-section p")
+    .last()
+    .evaluate((why) => {
+      const { left, bottom } = [...why.getClientRects()].at(-1);
+      const above = document.elementsFromPoint(left + 4, bottom - 3);
+      return why.contains(above.find((it) => it.checkVisibility({ opacityProperty: true })));
+    });
+
+/** Presses the filled button if it asks "Why?", which must not leave the answer. */
+async function readExplanation(page, state) {
+  const next = page.getByTestId("learn-next");
+  await waitForStableLayout(page);
+  // This button may be where the option was, and the app ignores a second tap that follows so soon.
+  if ((await next.textContent()) === "Why?") await next.dispatchEvent("click");
+  await expect(next).not.toHaveText("Why?");
+  await expect(page.getByTestId("lesson-answer"), state).toBeAttached();
+}
+
 async function visitSteps(page, { id, steps }) {
   for (const [index, { question, panel = "none" }] of steps.entries()) {
     await expectLessonStep(page, id, index + 1);
@@ -95,8 +116,8 @@ async function visitSteps(page, { id, steps }) {
     expect(await page.getByTestId("learn-reveal").count(), `question ${index + 1} is still open`).toBe(1);
     await answerStep(page, `option-${question.options.findIndex(({ correct }) => !correct) + 1}`);
     await expectFitsInBothLanguages(page, `answer ${index + 1}`, [".option", "[data-testid=learn-next]", reason]);
+    await readExplanation(page, `answer ${index + 1}`);
     const promisesQuestion = (await page.getByTestId("learn-next").textContent()) === "Next question";
-    // This button may be where the option was, and the app ignores a second tap that follows so soon.
     await page.getByTestId("learn-next").dispatchEvent("click");
     if (promisesQuestion) await expect(page.getByTestId("learn-reveal")).toBeVisible();
   }
@@ -171,6 +192,44 @@ for (const lesson of readLessons()) {
     });
   }
 }
+
+for (const verdict of ["right", "wrong"]) {
+  for (const { id, steps } of readLessons()) {
+    const details = ["read-write-quorums", "joint-consensus"].includes(id) ? {} : SOAK;
+    test(`the end of Why is in view before '${id}' leads on from a ${verdict} answer`, details, async ({ page }) => {
+      await openApp(page, `?lesson=${id}`);
+      for (const [index, { question, panel = "none" }] of steps.entries()) {
+        const state = `answer ${index + 1}`;
+        await expectLessonStep(page, id, index + 1);
+        const option = question.options.findIndex(({ correct = false }) => correct === (verdict === "right"));
+        await answerStep(page, `option-${option + 1}`);
+        await readExplanation(page, state);
+        await expect.poll(() => isEndOfWhyInView(page), state).toBe(true);
+        if (["none", "overlap"].includes(panel)) {
+          const { y, height } = await page.getByTestId("stage").boundingBox();
+          expect(-y / height, `the hidden share of the picture of ${state}`).toBeLessThan(0.25);
+        }
+        await page.getByTestId("learn-next").dispatchEvent("click");
+      }
+    });
+  }
+}
+
+test("the arrow scrolls to the end of Why, and further taps in its place do nothing", async ({ page }) => {
+  await openApp(page, "?lesson=joint-consensus");
+  await answerStep(page, "option-1");
+  await waitForStableLayout(page);
+  await expect(page.getByTestId("learn-next")).toHaveText("Why?");
+  expect(await isEndOfWhyInView(page)).toBe(false);
+  const { x, y, width, height } = await page.getByTestId("learn-scroll").boundingBox();
+  for (let taps = 0; taps < 5; taps++) {
+    await page.touchscreen.tap(x + width / 2, y + 0.7 * height);
+    await page.waitForTimeout(600);
+  }
+  await expectLessonStep(page, "joint-consensus", 1);
+  expect(await isEndOfWhyInView(page)).toBe(true);
+  await expect(page.getByTestId("learn-next")).not.toHaveText("Why?");
+});
 
 // ---- The demo ----
 

@@ -353,6 +353,20 @@ export async function scheduleActions(page, solution) {
   await waitForAllContent(page);
 }
 
+/** Goes on from the answer of a step. If its explanation does not fit, the button first scrolls there. */
+export async function leaveAnswer(page) {
+  const next = page.getByTestId("learn-next");
+  // The label can change at any time, so it is read and clicked in one step. A real click would also be ignored
+  // if it followed another in the same place so soon.
+  const leadsOn = () =>
+    next.evaluate((button) => {
+      const asksWhy = /[?？]$/.test(button.textContent);
+      button.click();
+      return !asksWhy;
+    });
+  await expect.poll(leadsOn, FAST_POLL).toBe(true);
+}
+
 // ---- Rendering ----
 
 /** Imitates a slow machine: frames take 50 ms, and Yew yields whenever it can until after the next one. */

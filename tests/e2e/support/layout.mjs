@@ -220,6 +220,13 @@ export const findPhoneDefects = (page) =>
       for (const scroller of scrollers.filter((it) => it.contains(element)).reverse()) {
         const [inner, outer] = [element, scroller].map((it) => it.getBoundingClientRect());
         scroller.scrollTop += inner.top - outer.top;
+        // The text of an answer scrolls beneath the picture.
+        const stage = scroller.querySelector(".stage");
+        if (stage && !stage.contains(element) && getComputedStyle(stage).position === "sticky") {
+          const covered = stage.getBoundingClientRect();
+          const { top, left } = element.getBoundingClientRect();
+          if (left >= covered.left) scroller.scrollTop -= Math.max(0, covered.bottom - top);
+        }
       }
     };
     /** Returns what is wrong with the top or the bottom of an element, which must hit `owner`. */
@@ -239,7 +246,9 @@ export const findPhoneDefects = (page) =>
     };
 
     // The timers of manual mode scroll sideways, and the diagram's rows are as wide as its content.
-    for (const button of visible(".workspace button:not(.waiting-timers *, .sequence *), .control-bar button")) {
+    for (const button of visible(
+      ".workspace button:not(.waiting-timers *, .sequence *, .scroll-arrow), .control-bar button",
+    )) {
       checkReachable(button, button, nameOf(button));
     }
     for (const stage of visible(".stage")) {

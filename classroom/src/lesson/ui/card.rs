@@ -20,6 +20,7 @@ use yew::platform::spawn_local;
 use yew::prelude::*;
 
 use super::exercise::{ClassifyExerciseView, ParameterExerciseView, on_click};
+use super::reading::{next_button, use_is_read};
 use crate::experiments;
 use crate::landing::state::Page;
 use crate::lecture::state::SlideIntent;
@@ -80,9 +81,10 @@ pub(crate) fn LessonCard(props: &LessonCardProps) -> Html {
         context.lang,
     );
     // The app may first move the focus to a button, which scrolls to that.
-    use_effect_with(frame, |_| spawn_local(async { scroll_to_frame() }));
+    use_effect_with(frame.clone(), |_| spawn_local(async { scroll_to_frame() }));
+    let is_read = use_is_read(frame);
     let content = match (position.step(), props.content) {
-        (Some(step), Some(CardContent::Explanation)) => explanation(step, props, context),
+        (Some(step), Some(CardContent::Explanation)) => explanation(step, props, is_read, context),
         (Some(step), Some(CardContent::Question)) => question(step, props, context),
         (Some(step), Some(CardContent::Caption(index))) => {
             caption(&step.captions[index], props, context)
@@ -262,7 +264,12 @@ pub(crate) fn options(step: &LessonStep, answer: Option<Answer>, lang: Lang) -> 
     html! { <div {class}>{ for options.iter().enumerate().map(option) }</div> }
 }
 
-fn explanation(step: &LessonStep, props: &LessonCardProps, context: &AppContext) -> Html {
+fn explanation(
+    step: &LessonStep,
+    props: &LessonCardProps,
+    is_read: UseStateHandle<bool>,
+    context: &AppContext,
+) -> Html {
     let position = &props.position;
     let lang = context.lang;
     let next = match position.lesson.steps.get(position.step_index + 1) {
@@ -290,9 +297,7 @@ fn explanation(step: &LessonStep, props: &LessonCardProps, context: &AppContext)
             <h2 class="question">{ non_breaking(step.question.prompt.in_lang(lang)) }</h2>
             { passage(verdict) }
             { props.conclusion.clone() }
-            <Button id="learn-next" class="primary large" intent={Intent::from(LearnIntent::Next)}>
-                { context.t(next) }
-            </Button>
+            { next_button(next, is_read, context) }
             <div class="aside middle">
                 { context.t(key!("learn.or")) }{ " " }
                 <Button id="learn-explore" class="link" intent={Intent::from(LearnIntent::TryRun)}

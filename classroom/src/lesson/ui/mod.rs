@@ -5,6 +5,7 @@ mod challenge;
 mod embedded_quiz;
 mod exercise;
 pub(crate) mod panels;
+mod reading;
 
 use quorate_app::app::App;
 use quorate_app::app::files::lint_warnings;
@@ -42,6 +43,7 @@ pub(crate) fn card(app: &App) -> Html {
                     is_between_stops={scene.is_between_stops(session.presets())} stepped_event={stepped_event(app)}
                     conclusion={articles::ui::conclusion(app)} />
                 { lint_warnings(key!("lesson.has_errors"), &position.failed_assertions, session.lang()) }
+                { reading::scroll_arrow() }
             }
         </aside>
     }
