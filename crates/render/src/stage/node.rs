@@ -228,7 +228,12 @@ impl NodePainter<'_> {
             let shortest = notes[..count]
                 .iter()
                 .filter_map(|note| note.wordings.last());
-            self.join(shortest.cloned())
+            let shortest = shortest.cloned();
+            if is_played {
+                let notes = self.join(shortest.skip(1));
+                return render(&msg!("play.you.with", notes = notes.as_str()), self.lang);
+            }
+            self.join(shortest)
         });
         let printed = first.wordings.iter().filter(|_| first.is_printed);
         let cut = printed.map(|text| ellipsize(text, MIN_FONT_SIZE, place.w - 2.0 * LABEL_PADDING));

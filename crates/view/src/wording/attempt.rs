@@ -104,16 +104,19 @@ impl Attempt {
         }
     }
 
-    /// Adds "so far" to `lack`, a text such as "no majority", if a repair can still bring the missing votes.
-    /// None can for a deposed leader.
+    /// Adds "so far" to `lack`, a text such as "no majority", if the attempt can recover.
     fn shortfall(&self, lack: LocalizedMsg) -> LocalizedMsg {
-        let can_recover =
-            self.is_open() && !self.tally.has_too_few_asked() && !self.is_collector_deposed;
-        if can_recover && self.outcome == AttemptOutcome::NoQuorum {
+        if self.can_recover() {
             msg!("flow.result.so_far", lack = lack)
         } else {
             lack
         }
+    }
+
+    /// Returns whether a repair can still bring the missing votes. None can for a deposed leader.
+    fn can_recover(&self) -> bool {
+        let is_open = self.is_open() && self.outcome == AttemptOutcome::NoQuorum;
+        is_open && !self.tally.has_too_few_asked() && !self.is_collector_deposed
     }
 
     /// Returns the longer wordings of the result, of which there may be none.
@@ -196,6 +199,9 @@ impl Attempt {
                 return self.shortfall(msg!("flow.result.lacks.node", lack = lack, node = node));
             }
         };
+        if self.can_recover() && tally.needs_majority() {
+            return msg!("flow.result.no_majority_yet", subject = subject);
+        }
         self.shortfall(msg!("flow.result.lacks", lack = lack, subject = subject))
     }
 

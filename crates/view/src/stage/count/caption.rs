@@ -14,6 +14,8 @@ pub type Caption = [LocalizedMsg; 2];
 pub fn quorum_caption(tally: &Tally) -> Caption {
     let name = if tally.needs_majority() {
         msg!("band.majority")
+    } else if matches!(tally.subject, Subject::Query { command } if !command.is_write()) {
+        msg!("band.read_quorum")
     } else {
         msg!("band.quorum")
     };
@@ -38,6 +40,7 @@ pub fn quorum_caption(tally: &Tally) -> Caption {
         Subject::Store { command } | Subject::WriteBack { command } => {
             msg!("band.stored", command = command)
         }
+        _ if tally.counted_voters().without(node).is_empty() => msg!("band.alone", node = node),
         _ => msg!("band.replied", node = node),
     };
     [name, deed]
