@@ -88,7 +88,7 @@ impl LogPainter<'_> {
     /// Returns the items that fit, each with the bounds of its swatch. The first `long` have their long wording.
     fn arrange_key(&self, items: &[Item], long: usize) -> Vec<(Item, Rect, String)> {
         let area = self.grid.key;
-        let mut cursor = point(area.x, area.y + KEY_LINE_HEIGHT / 2.0 + 2.0);
+        let mut cursor = point(area.x, area.y + KEY_LINE_HEIGHT / 2.0 + 5.0);
         let mut arranged = Vec::new();
         for (index, item) in items.iter().enumerate() {
             let wording = usize::from(index >= long);
