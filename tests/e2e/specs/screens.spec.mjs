@@ -1,13 +1,14 @@
 // Crawls the screens of Practice, the experiments, the examples, the real systems and the articles. The soak tier
 // visits all that the app lists, and the default tests a sample.
 
+import { findClippedText, findViolations, widenTextSpacing } from "../support/accessibility.mjs";
 import { LAPTOP, SHORT_PHONE } from "../support/data.mjs";
 import { expect, SOAK, test } from "../support/fixtures.mjs";
 import { findStageDefects, inspectView, tapScrollsPage } from "../support/layout.mjs";
-import { crawl, LISTS } from "../support/screens.mjs";
+import { crawl, LISTS, OTHER_SCREENS } from "../support/screens.mjs";
 
 const DEVICES = {
-  laptop: { viewport: LAPTOP },
+  laptop: { viewport: LAPTOP, colorScheme: "dark" },
   phone: { viewport: SHORT_PHONE, hasTouch: true, isMobile: true },
 };
 
@@ -19,15 +20,15 @@ const SAMPLE = {
 
 async function findDefects(page, { question, submit }) {
   const { hidden } = await inspectView(page, [question, submit].filter(Boolean));
-  const defects = [...hidden, ...(await findStageDefects(page))];
+  const defects = [...hidden, ...(await findStageDefects(page)), ...(await findViolations(page))];
   if (await tapScrollsPage(page)) defects.push("a tap on the stage scrolls the page");
   return defects;
 }
 
-async function expectNoDefects(page, screens) {
+async function expectNoDefects(page, screens, check = findDefects) {
   expect(screens).not.toEqual([]);
   test.setTimeout(test.info().timeout + screens.length * 60_000);
-  expect(await crawl(page, screens, findDefects)).toEqual([]);
+  expect(await crawl(page, screens, check)).toEqual([]);
 }
 
 for (const [device, options] of Object.entries(DEVICES)) {
@@ -48,3 +49,46 @@ for (const [device, options] of Object.entries(DEVICES)) {
     }
   });
 }
+
+test.describe("for a reader with low vision", () => {
+  test.use({ contextOptions: { reducedMotion: "reduce" } });
+
+  /** The first is a window of 1280 × 1024 px at 400% zoom, and the second a laptop at 200%. */
+  const SETTINGS = [
+    { name: "at 320 × 256 px", viewport: { width: 320, height: 256 } },
+    { name: "at 200% zoom", viewport: { width: 683, height: 325 } },
+    { name: "with wider spacing on a laptop", viewport: LAPTOP, isSpaced: true },
+    { name: "with wider spacing at 320 px", viewport: { width: 320, height: 640 }, isSpaced: true },
+  ];
+
+  for (const setting of SETTINGS) {
+    const expectNothingClipped = async (page, screens) => {
+      await page.setViewportSize(setting.viewport);
+      if (setting.isSpaced) await widenTextSpacing(page);
+      await expectNoDefects(page, screens, findClippedText);
+    };
+
+    test(`the first screen of each list loses no text ${setting.name}`, SOAK, async ({ page }) => {
+      const screens = [];
+      for (const list of Object.values(LISTS)) screens.push((await list(page))[0]);
+      await expectNothingClipped(page, screens);
+    });
+
+    test(`the other screens lose no text ${setting.name}`, SOAK, ({ page }) =>
+      expectNothingClipped(page, OTHER_SCREENS),
+    );
+
+    if (setting === SETTINGS.at(-1)) {
+      test(`a sample loses no text ${setting.name}`, ({ page }) =>
+        expectNothingClipped(page, OTHER_SCREENS.slice(0, 3)));
+    }
+  }
+
+  for (const [device, { viewport, colorScheme = "light" }] of Object.entries(DEVICES)) {
+    test(`the other screens pass axe on a ${device}`, SOAK, async ({ page }) => {
+      await page.setViewportSize(viewport);
+      await page.emulateMedia({ colorScheme });
+      await expectNoDefects(page, OTHER_SCREENS, findViolations);
+    });
+  }
+});

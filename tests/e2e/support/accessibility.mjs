@@ -1,7 +1,8 @@
-// Accessibility checks with axe-core.
+// Accessibility checks: axe-core, and what a narrow screen or wider text spacing cuts off.
 
 import AxeBuilder from "@axe-core/playwright";
 import { expect, waitForStableLayout } from "./app.mjs";
+import { findObscuredContent } from "./layout.mjs";
 
 const LABEL_IN_NAME = "label-content-name-mismatch";
 const AXE_OPTIONS = {
@@ -23,8 +24,8 @@ function isEndpointWithItsName(element) {
   return ` ${firstClause(element.ariaLabel)}`.endsWith(` ${drawn}`);
 }
 
-/** Asserts that the page violates no WCAG 2 A or AA rule. */
-export async function expectAccessible(page) {
+/** Finds violations of the rules of WCAG 2 at levels A and AA. */
+export async function findViolations(page) {
   // Contrast is wrong while an element fades in.
   await waitForStableLayout(page);
   // Outside its legacy mode, axe opens another page to merge the results of frames.
@@ -38,5 +39,38 @@ export async function expectAccessible(page) {
       descriptions.push(`${id}: ${help} (${selector})`);
     }
   }
-  expect(descriptions, "accessibility violations").toEqual([]);
+  return descriptions;
+}
+
+export const expectAccessible = async (page) =>
+  expect(await findViolations(page), "accessibility violations").toEqual([]);
+
+/** The spacing that a reader must be able to choose, according to WCAG 1.4.12. */
+const TEXT_SPACING = `
+  * { line-height: 1.5 !important; letter-spacing: 0.12em !important; word-spacing: 0.16em !important; }
+  p { margin-bottom: 2em !important; }`;
+
+/** Gives every page that is opened from now on that spacing. */
+export const widenTextSpacing = (page) =>
+  page.addInitScript((rules) => {
+    const sheet = new CSSStyleSheet();
+    sheet.replaceSync(rules);
+    document.adoptedStyleSheets.push(sheet);
+  }, TEXT_SPACING);
+
+/** Fields, code, tables and diagrams, which WCAG 1.4.10 allows to scroll in both directions. */
+const MAY_SCROLL_SIDEWAYS = "input, textarea, select, pre, .code, :has(> table), .history-lanes, .sequence *";
+
+/** Finds text that is cut off, and parts of the page that are wider than their room. */
+export async function findClippedText(page) {
+  const obscured = await findObscuredContent(page);
+  const tooWide = await page.evaluate(
+    (exempt) =>
+      [...document.querySelectorAll(`:not(${exempt}, svg, .sr-only, .sr-only *, .run-title, .timeline-axis)`)]
+        .filter((it) => it === document.documentElement || getComputedStyle(it).overflowX !== "visible")
+        .filter((it) => it.checkVisibility({ visibilityProperty: true }) && it.scrollWidth > it.clientWidth + 1)
+        .map((it) => `${it.className || it.localName} is ${it.scrollWidth} px wide in ${it.clientWidth}`),
+    MAY_SCROLL_SIDEWAYS,
+  );
+  return [...obscured.filter((defect) => /" is (clipped|truncated) in /.test(defect)), ...tooWide];
 }

@@ -5,8 +5,20 @@
 // `inspect(state, parts)` at each resting frame: at its start, and after an answer or at the end of its run.
 // `parts` has the selectors of the frame's `question`, and of the button or buttons that `submit`.
 
-import { expect, openApp, pause, press, repeat, scheduleActions, skipUntil, waitForStableLayout } from "./app.mjs";
+import {
+  EXPLORE,
+  expect,
+  openApp,
+  pause,
+  press,
+  repeat,
+  SLIDE_LINKS,
+  scheduleActions,
+  skipUntil,
+  waitForStableLayout,
+} from "./app.mjs";
 import { readLessons, readRepositoryJson } from "./data.mjs";
+import { readTasks } from "./homework.mjs";
 
 /** The rounds of "Be a node" to play. A test in classroom/src/practice/plan.rs checks that they have every drill. */
 const ROUNDS = [394226, 1, 2, 4, 5];
@@ -214,6 +226,66 @@ export const LISTS = {
   systems: (page) => listScreens(page, EXAMPLES, "system-", visitRun),
   articles: listArticleRuns,
 };
+
+// ---- Screens that no list leads to ----
+
+/** Returns a screen with a frame after each step, which presses keys or clicks test ids. */
+const withSteps = (name, url, steps) => ({
+  name,
+  url,
+  visit: async (page, inspect) => {
+    for (const [state, { keys = [], clicks = [] }] of Object.entries(steps)) {
+      await press(page, ...keys);
+      for (const testId of clicks) await activate(page, testId);
+      await inspect(state, {});
+    }
+  },
+});
+
+export const OTHER_SCREENS = [
+  { name: "a lesson with a history", url: "?lesson=linearizability", visit: visitStep },
+  withSteps("the sandbox", EXPLORE, {
+    "a blocked write": { keys: ["3", "k", "4", "k", "5", "k", "Escape", "r"] },
+    "a notice": { keys: ["Shift+Z"] },
+    "a partition being chosen": { keys: ["s"] },
+  }),
+  withSteps("a slide", "?lecture=quorums&step=6", {
+    "a caption": {},
+    "the question": { keys: ["PageDown", "PageDown"] },
+    "the answer": { keys: ["PageDown"] },
+    "the list of slides": { keys: ["g"] },
+  }),
+  { name: "a lesson with a plot", url: "?lesson=performance&step=2", visit: visitStep },
+  withSteps("Details", EXPLORE, {
+    Sequence: { keys: ["r", "d"] },
+    Inspect: { keys: ["3"], clicks: ["tab-inspect"] },
+    Settings: { clicks: ["tab-settings"] },
+    Check: { clicks: ["tab-check"] },
+    "the model checker": { clicks: ["search-open"] },
+  }),
+  withSteps("the dialogs", EXPLORE, {
+    Share: { keys: ["q"] },
+    Files: { keys: ["Escape", "e"] },
+    Help: { keys: ["Escape", "?"] },
+    Search: { keys: ["Escape", "/"] },
+  }),
+  withSteps("the tools", EXPLORE, {
+    "a comparison": { keys: ["c"] },
+    "manual mode": { keys: ["c", "Shift+A", "r", "1"] },
+    "the proof of overlap": { keys: ["o"] },
+    "the lecture editor": { keys: ["Escape", "w", "Shift+W"] },
+  }),
+  withSteps("the pages", EXAMPLES, {
+    Examples: {},
+    Learn: { clicks: ["learn"] },
+    Practice: { clicks: ["practice-section"] },
+    Teach: { clicks: ["teach"] },
+    Grading: { clicks: ["grading"] },
+  }),
+  withSteps("an article", "?page=article-1", { "the guide": {} }),
+  withSteps("a programming task", `?task=${readTasks()[0].id}`, { "the editor": {} }),
+  withSteps("an embedded frame", `?embed${SLIDE_LINKS.question}`, { "the question": {} }),
+];
 
 /**
  * Visits `screens`, and returns every defect that `check(page, parts, frame)` finds in their resting frames. A screen
