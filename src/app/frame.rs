@@ -6,6 +6,7 @@
 
 use gloo::render::request_animation_frame;
 use quorate_session::Pane;
+use quorate_session::playback::speed::Speed;
 
 use super::{App, Msg, late};
 use crate::browser::crash;
@@ -50,7 +51,10 @@ impl App {
             // is waiting, so requesting one here could postpone it indefinitely on a slow machine.
             return true;
         }
-        self.paint();
+        // At maximum speed, messages would flicker. They keep to the rate of the renders.
+        if self.session.speed_control().speed != Speed::Max || !self.session.is_advancing() {
+            self.paint();
+        }
         if self.session.is_busy() || self.link_is_stale || self.live_status.is_pending() {
             self.request_frame();
         } else {

@@ -1,7 +1,7 @@
 // A virtual clock for timers, animation frames, CSS transitions and Web Animations.
 
 /** The time between two animation frames. It divides the usual intervals of a filmstrip, which 1/60 s does not. */
-const ANIMATION_FRAME_MS = 20;
+export const ANIMATION_FRAME_MS = 20;
 
 /** Stops time in an empty page. From then on, it passes only in `page.clock.runFor`. */
 export async function stopClock(page) {

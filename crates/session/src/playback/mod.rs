@@ -18,9 +18,11 @@ pub use stop::Stop;
 
 /// Interval between updates of the inspector's countdowns.
 const INSPECTOR_INTERVAL_MS: f64 = 150.0;
-/// Minimum interval between panel updates, normally and at maximum speed.
+/// Minimum interval between panel updates.
 const PANEL_INTERVAL_MS: f64 = 33.0;
-const MAX_SPEED_PANEL_INTERVAL_MS: f64 = 100.0;
+/// The same at maximum speed, where each picture may differ from the last. More than six in a second could
+/// flash more often than WCAG 2.3.1 allows.
+const MAX_SPEED_PANEL_INTERVAL_MS: f64 = 200.0;
 /// Time the simulation may take per frame. If it needs more, playback slows down so that the frame
 /// rate does not.
 pub(crate) const FRAME_BUDGET_MS: f64 = 6.0;
