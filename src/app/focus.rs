@@ -209,7 +209,8 @@ impl FocusTracker {
 /// Returns whether `passage` may take the focus from where it is.
 fn can_take_focus(passage: &Element) -> bool {
     // A frame must not take the keys of the page around it.
-    if url::is_framed() && document().has_focus() != Ok(true) {
+    if !passage.has_attribute("tabindex") || url::is_framed() && document().has_focus() != Ok(true)
+    {
         return false;
     }
     document().active_element().is_none_or(|active| {

@@ -39,6 +39,11 @@ pub fn passage(content: Html) -> Html {
     html! { <div class="passage" tabindex="-1">{ content }</div> }
 }
 
+/// Renders a [`passage`] that is always announced. After Page Down, Orca reads only one line of what gets the focus.
+pub fn announced_passage(content: Html) -> Html {
+    html! { <div class="passage">{ content }</div> }
+}
+
 /// Renders a [`passage`] that shares its line with buttons.
 pub fn inline_passage(content: Html) -> Html {
     html! { <span class="passage" tabindex="-1">{ content }</span> }

@@ -118,11 +118,11 @@ test("the suggested tool says what to do next", async ({ page }) => {
   await expect(focusedPassage(page)).toHaveText("Click a node to kill or restart it");
 });
 
-test("a slide's question takes the focus, and its answer is announced", async ({ page }) => {
+test("a slide's question, options and answer are announced", async ({ page }) => {
   const saidBy = await listen(page);
   await openApp(page, "?lecture=quorums&step=6");
   await press(page, "PageDown", "PageDown");
-  await expectFocusOnPassageWith(page, "slide-question");
+  await expect.poll(() => saidBy("announcement")).toMatch(/Which side.*\? a\. .* b\. /);
   await press(page, "PageDown");
   await expect.poll(() => saidBy("announcement")).toContain("The answer is");
 });

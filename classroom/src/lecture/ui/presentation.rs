@@ -4,7 +4,7 @@ use quorate_app::app::App;
 use quorate_app::context::{AppContext, Button, use_app_context};
 use quorate_app::dialogs::share::qr_code;
 use quorate_app::widgets::dialog::Dialog;
-use quorate_app::widgets::{inline_markup, non_breaking, passage};
+use quorate_app::widgets::{announced_passage, inline_markup, non_breaking};
 use quorate_core::i18n::{Lang, render, with_fallback};
 use quorate_core::{key, msg};
 use quorate_render::qr;
@@ -100,7 +100,7 @@ pub(crate) fn question_card(app: &App) -> Option<Html> {
         </>
     };
     let class = classes!("slide-card", scene.is_answer_shown().then_some("answered"));
-    Some(html! { <section {class}>{ passage(text) }</section> })
+    Some(html! { <section {class}>{ announced_passage(text) }</section> })
 }
 
 /// Renders the heading above the run of a slide. It stays during a what-if, so that the stage does not move.
