@@ -153,7 +153,7 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
                     aria-valuemax={max.to_string()} aria-valuenow={shown}
                     aria-invalid={error_text.is_some().then_some("true")} aria-describedby={error_id.clone()}
                     value={text} {oninput} {onchange} {onblur} onkeydown={arrow_keys(step.clone())} />
-                <span class="unit" hidden={props.unit.is_none()}>
+                <span class="stepper-unit" hidden={props.unit.is_none()}>
                     { props.unit.clone().unwrap_or_default() }
                 </span>
                 <button type="button" tabindex="-1"
