@@ -83,7 +83,9 @@ fn partition_prompt(active: &ActiveRun, lang: Lang) -> Html {
         <div key="partition" class="prompt" data-testid="partition-prompt"
             data-opener={opener(PointerMode::Partition)}>
             // The buttons come last, so that they stay in place when the text changes.
-            { inline_passage(prompt.into()) }
+            { inline_passage(html! {
+                <>{ prompt }if is_proper_subset { <span class="sr-only">{ t(lang, key!("tools.find_apply")) }</span> }</>
+            }) }
             if selected.is_empty() && active.repairs().contains(&Action::HealAll) {
                 <Button id="heal-network" intent={Intent::ApplyAction(Action::HealAll)}>
                     { t(lang, key!("tools.heal_network")) }

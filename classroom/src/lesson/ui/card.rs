@@ -358,13 +358,14 @@ pub(crate) fn outcome(step: &LessonStep, answer: Option<Answer>, context: &AppCo
     html! {
         <>
             if let Some(option) = wrong_guess {
-                <p class="option wrong-guess" data-testid="lesson-wrong-guess">
+                <p class="option wrong-guess" id="lesson-wrong-guess" data-testid="lesson-wrong-guess">
                     { verdict_label(key!("learn.incorrect"), context) }
                     { outline_icon(Icon::Close) }<span>{ non_breaking(option.text.in_lang(lang)) }</span>
                 </p>
             }
             if let Some(option) = correct {
-                <p class={classes!("option", "answer", is_right.then_some("correct"))} data-testid="lesson-answer">
+                <p class={classes!("option", "answer", is_right.then_some("correct"))} id="lesson-answer"
+                    data-testid="lesson-answer">
                     { verdict_label(answer_label, context) }
                     if is_right { { outline_icon(Icon::Check) } }
                     <span>{ non_breaking(option.text.in_lang(lang)) }</span>

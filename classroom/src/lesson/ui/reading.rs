@@ -56,8 +56,10 @@ pub(super) fn next_button(
         };
         (key!("learn.why"), show_explanation.into())
     };
+    // A Tab at the moment when the verdict appears interrupts its speech, and lands here.
     html! {
-        <button type="button" class="primary large" data-testid="learn-next" {onclick}>{ context.t(label) }</button>
+        <button type="button" class="primary large" data-testid="learn-next" {onclick}
+            aria-describedby="lesson-wrong-guess lesson-answer">{ context.t(label) }</button>
     }
 }
 
