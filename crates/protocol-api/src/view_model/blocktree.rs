@@ -47,6 +47,8 @@ pub enum Confirmation {
     /// `depth` counts the payment's block and those on top of it. It is 0 until the payment is
     /// mined.
     Blocks { depth: u32, required: u8 },
+    /// The chain uses finality voting, but has no block with the payment, as after its block was orphaned.
+    NotOnChain,
     /// The votes for the next checkpoint, if the chain uses finality voting.
     Checkpoint {
         height: u32,

@@ -316,11 +316,13 @@ impl ChainView for Miner<'_> {
                 } else {
                     CONFIRM_PHASE
                 },
-                confirmation: if self.config.finality {
-                    self.checkpoint_votes()
-                } else {
-                    let required = self.config.confirmations;
-                    Confirmation::Blocks { depth, required }
+                confirmation: match (self.config.finality, depth) {
+                    (true, 0) => Confirmation::NotOnChain,
+                    (true, _) => self.checkpoint_votes(),
+                    (false, _) => {
+                        let required = self.config.confirmations;
+                        Confirmation::Blocks { depth, required }
+                    }
                 },
             }
         });

@@ -381,6 +381,13 @@ fn describe_confirmation(
     request: LocalizedMsg,
 ) -> LocalizedMsg {
     match confirmation {
+        Confirmation::NotOnChain => {
+            msg!(
+                "status.confirming.not_on_chain",
+                node = node,
+                request = request
+            )
+        }
         Confirmation::Blocks { depth, required } => msg!(
             "status.confirming.blocks",
             node = node,
