@@ -18,7 +18,7 @@ use super::{App, Msg, focus};
 use crate::context::Button;
 use crate::plugin::Outlet;
 use crate::shell::{Narration, SentenceView};
-use crate::widgets::inline_markup;
+use crate::widgets::{inline_markup, non_breaking};
 
 /// Presentation state, reset whenever the view changes.
 pub(super) struct PresentationMode {
@@ -158,7 +158,7 @@ impl App {
         let context = self.context();
         Some(html! {
             <div class="slide-card what-if" data-testid="what-if">
-                <span data-testid="what-if-title">{ render(&what_if.title, context.lang) }</span>
+                <span data-testid="what-if-title">{ non_breaking(&render(&what_if.title, context.lang)) }</span>
                 <Button id="what-if-back" class="primary" intent={Intent::Present(PresentIntent::DiscardChanges)}>
                     { context.t(key!("presentation.back")) }
                 </Button>

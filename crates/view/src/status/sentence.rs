@@ -10,7 +10,7 @@ use quorate_protocol_api::PropertyId;
 
 use super::text::describe_line;
 use super::{Advice, LineText, Remark, Status, StatusLine, StatusText};
-use crate::outcome::{Commit, Condition, RequestOutcome, RequestProgress, Severity};
+use crate::outcome::{Activity, Commit, Condition, RequestOutcome, RequestProgress, Severity};
 use crate::wording::side::{describe_side, describe_sides};
 use crate::wording::voting::{describe_election, describe_internal_vote};
 use crate::wording::{Clause, sentence, sentences};
@@ -71,7 +71,10 @@ impl Status {
         if entry.outcome.has_succeeded() || shown.any(|it| it.id == request.id) {
             return Some(line);
         }
-        let why = request.clause(false, &self.vocabulary).body?;
+        let why = match (request.progress.activity(), request.reason) {
+            (Some(Activity::Waiting { node: None }), None) => msg!("what_if.unattended"),
+            _ => request.statement(&self.vocabulary).1,
+        };
         Some(sentences(sentence(line), why))
     }
 

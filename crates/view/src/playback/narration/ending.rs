@@ -105,8 +105,10 @@ fn play_out(
         }
     }
     let time = run.position().at.saturating_sub(start);
-    let at = since.saturating_add(AFTERMATH);
-    (at, Some(msg!("what_if.undecided", time = time)))
+    // A request that is not on the stage has a line that says what it waits for.
+    let is_undecided = !State::new(run, performed, None).status.is_settled();
+    let notice = is_undecided.then(|| msg!("what_if.undecided", time = time));
+    (since.saturating_add(AFTERMATH), notice)
 }
 
 /// What the screen would show if the what-if ended at the cursor.
