@@ -17,9 +17,15 @@ pub(crate) fn rows(systems: &'static [RealSystem], context: &AppContext) -> Html
 
 fn row(system: &'static RealSystem, context: &AppContext) -> Html {
     let lang = context.lang;
-    let replicas = system
-        .write_quorum
-        .map(|replicas| mini_gauge(replicas.required, replicas.replicas, "replica-gauge"));
+    let replicas = system.write_quorum.map(|quorum| {
+        let text = msg!(
+            "library.systems.quorum",
+            count = quorum.required,
+            total = quorum.replicas
+        );
+        let gauge = mini_gauge(quorum.required, quorum.replicas, "replica-gauge");
+        html! { <>{ gauge }<small class="sr-only">{ render(&text, lang) }</small></> }
+    });
     html! {
         <details key={system.id.clone()} id={system.id.clone()} class="list-row">
             <summary><span>{ system.name.in_lang(lang) }</span>{ replicas }</summary>
