@@ -151,8 +151,12 @@ fn any_crash_write_or_repair_at_any_question_is_named_and_rests_on_an_outcome() 
             }
             let active = user.session.active_run();
             let is_livelock = ending.contains("Livelock");
-            assert!(active.status().is_settled() || is_livelock, "{case}");
-            assert!(!ending.contains("Undecided") && now > before.0, "{case}");
+            // Figure 8 has no no-op, so an entry of an older term may never commit.
+            let is_figure_8 = ["raft-11", "raft-12", "raft-13"].contains(&&*question.name());
+            let is_settled = active.status().is_settled();
+            let is_undecided = ending.contains("Undecided");
+            assert!(is_settled || is_livelock || is_undecided, "{case}");
+            assert!((!is_undecided || is_figure_8) && now > before.0, "{case}");
             let world = &active.run().cursor().world;
             assert!(world.waiting_messages().is_empty(), "{case}");
             if let Intent::ApplyAction(Action::Kill(node)) = change {

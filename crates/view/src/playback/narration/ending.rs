@@ -5,7 +5,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::RequestId;
 use quorate_protocol_api::Protocol as _;
-use quorate_protocol_api::tally::Tally;
+use quorate_protocol_api::tally::Subject;
 use quorate_run::probe::{Diagnosis, diagnose};
 use quorate_run::tallies::Tallies;
 use quorate_run::{RequestState, Run};
@@ -28,9 +28,9 @@ const MIN_POLL_INTERVAL: Micros = Micros::from_millis(20);
 const POLL_SHARE: u64 = 20;
 /// The number of the script's requests that an ending awaits and reports.
 const MAX_SCRIPTED_REQUESTS: usize = 3;
-/// A duel is a livelock once its proposers have lost this many rounds. With a backoff, one wins much sooner.
+/// A duel is a livelock once its proposers have begun this many rounds. With a backoff, one wins much sooner.
 const LIVELOCK_ROUNDS: usize = 24;
-/// The number of lost rounds of a livelock that are played.
+/// The number of rounds of a livelock that are played.
 const SHOWN_ROUNDS: usize = 4;
 
 /// The moment at which playback stops, because the run has an outcome or is not going to have one soon.
@@ -178,18 +178,15 @@ impl State {
 /// If proposers have kept outbidding each other since `start`, returns a time early in their duel, and who
 /// they are.
 fn livelock(run: &Run, start: Micros) -> Option<(Micros, NodeSet)> {
-    let is_outbid = |tally: &Tally| {
-        let has_ended = !tally.outcome.is_open() && !tally.outcome.is_success();
-        has_ended && tally.request.is_some() && tally.subject.term() > 0 && !tally.no.is_empty()
-    };
     let records = run.trace().tallies.before(run.position().step);
-    let lost: Vec<_> = records
+    let rounds: Vec<_> = records
         .take_while(|record| record.at > start && !record.tally.is_decision())
-        .filter(|record| is_outbid(&record.tally))
+        .filter(|record| record.step == record.opened_at && record.tally.outcome.is_open())
+        .filter(|record| matches!(record.tally.subject, Subject::Promises { .. }))
         .collect();
-    let proposers: NodeSet = lost.iter().map(|record| record.tally.collector).collect();
-    let is_livelock = lost.len() >= LIVELOCK_ROUNDS && proposers.len() > 1;
-    is_livelock.then(|| (lost[lost.len() - SHOWN_ROUNDS].at, proposers))
+    let proposers: NodeSet = rounds.iter().map(|record| record.tally.collector).collect();
+    let is_livelock = rounds.len() >= LIVELOCK_ROUNDS && proposers.len() > 1;
+    is_livelock.then(|| (rounds[rounds.len() - SHOWN_ROUNDS].at, proposers))
 }
 
 /// Returns whether a request has yet to be sent, because its client is waiting for an earlier one.
