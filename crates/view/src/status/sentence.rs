@@ -65,7 +65,7 @@ impl Status {
     pub(crate) fn report_on(&self, request: &RequestOutcome) -> Option<LocalizedMsg> {
         let mut entries = self.requests.entries.iter();
         let entry = entries.find(|entry| entry.id == request.id)?;
-        let (title, outcome) = (entry.title(), entry.summary());
+        let (title, outcome) = (entry.title(), entry.describe_outcome());
         let line = msg!("what_if.outcome", request = title, outcome = outcome);
         let mut shown = self.lines.iter().filter_map(StatusLine::request);
         if entry.outcome.has_succeeded() || shown.any(|it| it.id == request.id) {

@@ -61,7 +61,7 @@ impl RequestEntry {
         )
     }
 
-    fn describe_outcome(&self) -> LocalizedMsg {
+    pub(crate) fn describe_outcome(&self) -> LocalizedMsg {
         let decided = self.decision_verb;
         let pending = msg!("requests.pending");
         match self.outcome {
