@@ -245,10 +245,8 @@ export const findPhoneDefects = (page) =>
       if (obstacle) defects.add(`${name} ${obstacle}`);
     };
 
-    // The timers of manual mode scroll sideways, and the diagram's rows are as wide as its content.
-    for (const button of visible(
-      ".workspace button:not(.waiting-timers *, .sequence *, .scroll-arrow), .control-bar button",
-    )) {
+    // The diagram's rows are as wide as its content.
+    for (const button of visible(".workspace button:not(.sequence *, .scroll-arrow), .control-bar button")) {
       checkReachable(button, button, nameOf(button));
     }
     for (const stage of visible(".stage")) {
