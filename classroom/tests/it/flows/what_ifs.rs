@@ -190,7 +190,7 @@ fn duel_stops_after_a_few_rounds_however_it_is_played() {
         user.press_keys(&[key]);
         user.wait_for("the ending", is_at_rest);
         assert!(ending(&user).contains("Livelock:** nodes 1 and 3"));
-        assert!(user.now() < start.saturating_add(millis(2_000)));
+        assert!(user.now() < start.saturating_add(millis(600)));
     }
 }
 

@@ -148,9 +148,10 @@ impl ActiveRun {
     }
 
     /// Returns where the what-if ends, if the cursor has reached that time. Finding the ending is slow, so it
-    /// is not looked for until the cursor is past the end of the script.
+    /// is not looked for until the cursor is past the presenter's last action.
     pub(super) fn reached_ending(&self) -> Option<Ending> {
-        let ending = (self.now() > self.script_end()).then(|| self.what_if_ending())??;
+        let acted_at = self.interventions().last()?.timed_action.at;
+        let ending = (self.now() > acted_at).then(|| self.what_if_ending())??;
         (self.now() >= ending.at).then_some(ending)
     }
 

@@ -1,18 +1,17 @@
 //! Finds the moment at which a what-if stops, and says what has become of its requests by then.
 
-use quorate_core::ids::{Micros, NodeSet};
+use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::RequestId;
 use quorate_protocol_api::Protocol as _;
-use quorate_protocol_api::tally::Subject;
 use quorate_run::probe::{Diagnosis, diagnose};
 use quorate_run::tallies::Tallies;
 use quorate_run::{RequestState, Run};
 use quorate_sim::action::TimedAction;
 
 use super::MAX_EVENTS;
-use crate::outcome::{Judge, RequestOutcome};
+use crate::outcome::{Judge, Livelock, RequestOutcome};
 use crate::spotlight::UserChoice;
 use crate::stage::{cluster_view_showing, in_flight_messages};
 use crate::status::{Status, StatusLine, status};
@@ -28,8 +27,6 @@ const MIN_POLL_INTERVAL: Micros = Micros::from_millis(20);
 const POLL_SHARE: u64 = 20;
 /// The number of the script's requests that an ending awaits and reports.
 const MAX_SCRIPTED_REQUESTS: usize = 3;
-/// A duel is a livelock once its proposers have begun this many rounds. With a backoff, one wins much sooner.
-const LIVELOCK_ROUNDS: usize = 24;
 /// The number of rounds of a livelock that are played.
 const SHOWN_ROUNDS: usize = 4;
 
@@ -74,6 +71,7 @@ fn play_out(
         let at = start.saturating_add(AFTERMATH);
         return (at, Some(msg!("what_if.manual")));
     }
+    let acted_at = performed.last().map_or(start, |last| last.at);
     let last_step = run.position().step + MAX_EVENTS / u64::from(run.protocol().size());
     let (mut waited, mut next_probe) = (Micros::ZERO, AFTERMATH);
     // The lines that are not settled, and the time since which the run has had them.
@@ -85,8 +83,9 @@ fn play_out(
         if !run.advance_bounded(start.saturating_add(waited)) {
             break;
         }
-        if let Some((at, nodes)) = livelock(run, start) {
-            return (at, Some(msg!("what_if.livelock", nodes = nodes)));
+        if let Some(livelock) = Livelock::since(run, acted_at) {
+            let notice = msg!("what_if.livelock", nodes = livelock.proposers);
+            return (livelock.rounds[SHOWN_ROUNDS - 1], Some(notice));
         }
         let at = run.position().at;
         let mut lines = State::new(run, performed, None).open_lines();
@@ -173,20 +172,6 @@ impl State {
         let lines = self.status.lines.into_iter().chain(requests);
         lines.filter(|line| !line.is_settled()).collect()
     }
-}
-
-/// If proposers have kept outbidding each other since `start`, returns a time early in their duel, and who
-/// they are.
-fn livelock(run: &Run, start: Micros) -> Option<(Micros, NodeSet)> {
-    let records = run.trace().tallies.before(run.position().step);
-    let rounds: Vec<_> = records
-        .take_while(|record| record.at > start && !record.tally.is_decision())
-        .filter(|record| record.step == record.opened_at && record.tally.outcome.is_open())
-        .filter(|record| matches!(record.tally.subject, Subject::Promises { .. }))
-        .collect();
-    let proposers: NodeSet = rounds.iter().map(|record| record.tally.collector).collect();
-    let is_livelock = rounds.len() >= LIVELOCK_ROUNDS && proposers.len() > 1;
-    is_livelock.then(|| (rounds[rounds.len() - SHOWN_ROUNDS].at, proposers))
 }
 
 /// Returns whether a request has yet to be sent, because its client is waiting for an earlier one.
