@@ -12,7 +12,7 @@ use quorate_core::msg;
 use quorate_protocol_api::quorum::Quorum;
 use quorate_render::layout::min_height::min_height_px;
 use quorate_render::layout::{Arrangement, StageLayout};
-use quorate_render::picture::Picture;
+use quorate_render::picture::{Picture, Shape};
 use quorate_render::stage::{StageFrame, TextForm};
 use quorate_render::viewport::Viewport;
 use quorate_run::Run;
@@ -59,6 +59,12 @@ pub fn outcome(staging: Staging<'_>, lang: Lang) -> Picture {
 
 /// Draws a step as its slide shows it at `stop`.
 pub(crate) fn at_stop(staging: Staging<'_>, stop: SlideStop, room: Room, lang: Lang) -> Picture {
+    let (run, cluster) = simulate(staging, stop);
+    stage(&run, &cluster, staging.layout, room, lang)
+}
+
+/// Returns a step's run at `stop`, and what its stage shows of it.
+pub(crate) fn simulate(staging: Staging<'_>, stop: SlideStop) -> (Run, ClusterView) {
     let run = run_at(staging, stop.at);
     let mut cluster = diagnosed_cluster_view(&run, Some(&diagnose(&run)));
     let is_open = staging.step.has_question() && !stop.is_answered;
@@ -66,7 +72,7 @@ pub(crate) fn at_stop(staging: Staging<'_>, stop: SlideStop, room: Room, lang: L
     if is_open {
         cluster.spotlight.conceal_conditions();
     }
-    stage(&run, &cluster, staging.layout, room, lang)
+    (run, cluster)
 }
 
 /// Draws `cluster` at the run's cursor.
@@ -88,16 +94,23 @@ pub fn stage(
         Room::Ample => HEIGHT_WITHOUT_COUNTS,
     };
     let layout = StageLayout::for_cluster(viewport_at(height), arrangement, cluster, true);
-    let title = msg!("stage.label", nodes = cluster.nodes.len() as u32);
-    let mut picture = Picture::new(
-        layout.viewport.width,
-        used_height(&layout),
-        &render(&title, lang),
-    );
+    let mut picture = draw(run, cluster, &layout, lang);
+    // The label of a message may have moved into the free room.
+    let labels = picture.shapes.iter().filter_map(Shape::text_bounds);
+    picture.height = labels.fold(used_height(&layout), |height, it| height.max(it.bottom()));
     picture.text_form = Some(text_form);
     picture
-        .shapes
-        .extend(StageFrame::draw(run, cluster, &layout, lang).into_shapes());
+}
+
+/// Draws a whole stage.
+pub(crate) fn draw(run: &Run, cluster: &ClusterView, layout: &StageLayout, lang: Lang) -> Picture {
+    let title = render(
+        &msg!("stage.label", nodes = cluster.nodes.len() as u32),
+        lang,
+    );
+    let mut picture = Picture::new(layout.viewport.width, layout.viewport.height, &title);
+    let frame = StageFrame::draw(run, cluster, layout, lang);
+    picture.shapes.extend(frame.into_shapes());
     picture
 }
 
