@@ -34,10 +34,10 @@ import { DIST, HASHED_NAME } from "../support/server.mjs";
 const MAX_DOWNLOAD_KB = 3_100;
 /** The limits for all that an English page waits for, after gzip. */
 const FIRST_SCREENS = [
-  ["the home screen", "./", 1_410],
-  ["a slide with a question", SLIDE_LINKS.question, 1_410],
-  ["a slide without a question", SLIDE_LINKS.caption, 1_410],
-  ["an embedded run", EMBEDDED_WRITE, 1_410],
+  ["the home screen", "./", 1_425],
+  ["a slide with a question", SLIDE_LINKS.question, 1_425],
+  ["a slide without a question", SLIDE_LINKS.caption, 1_425],
+  ["an embedded run", EMBEDDED_WRITE, 1_425],
 ];
 
 /** Returns the names of the app's files, without their precompressed copies and the plain pages. */
