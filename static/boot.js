@@ -40,7 +40,10 @@ function findLanguage() {
 
 const create = (tag, properties) => Object.assign(document.createElement(tag), properties);
 
-/** Replaces the page with an error and a retry button. `describe` picks the paragraphs from MESSAGES. */
+/**
+ * Shows an error and a retry button, in place of the page or above the stills of a lesson. `describe` picks the
+ * paragraphs from MESSAGES.
+ */
 function showStartupError(describe) {
   const language = findLanguage();
   const messages = MESSAGES[language];
@@ -51,7 +54,10 @@ function showStartupError(describe) {
     ...describe(messages).map((textContent) => create("p", { textContent })),
     create("button", { textContent: messages.retry, onclick: () => location.reload() }),
   );
-  document.getElementById("page").replaceChildren(box);
+  const opening = document.querySelector(".opening");
+  opening?.querySelector(".top-bar > [role=status]")?.remove();
+  if (opening) opening.append(box);
+  else document.getElementById("page").replaceChildren(box);
   document.getElementById("boot-progress").hidden = true;
 }
 
@@ -75,6 +81,102 @@ async function showProgress(index, request) {
     // The code that waits for the download reports its failure.
     bar.hidden = true;
   }
+}
+
+/** Returns the id of the lesson whose first step the URL opens, unless it also asks for anything else. */
+function findOpenedLesson() {
+  const query = new URLSearchParams(location.search);
+  const names = [...query.keys(), ...new URLSearchParams(location.hash.slice(1)).keys()];
+  const isPlain = names.every((name) => ["lesson", "step", "stop", "lang"].includes(name));
+  // The app has been here before if there is a state, and then restores the student's place.
+  if (!isPlain || (query.get("step") ?? "1") !== "1" || history.state) return undefined;
+  return query.get("lesson")?.match(/^[a-z][a-z0-9-]*$/)?.[0];
+}
+
+/** Gives `stage` the least height that the picture of a `still` stage needs on a phone. */
+const setMinHeight = (stage, still) => stage.style.setProperty("--min-stage-height", still.dataset.minHeight);
+
+/**
+ * Shows the stills of the linked lesson in place of the skeleton. A button either leads to another still, whose
+ * number the app reads from the URL when it starts, or is disabled.
+ */
+async function showStills(language) {
+  const [lesson, pages] = [findOpenedLesson(), document.getElementById("plain-pages")?.href];
+  // With a service worker, the app starts sooner than the stills would arrive.
+  if (!lesson || !pages || navigator.serviceWorker?.controller) return;
+  const response = await fetch(`${pages}${language}/lesson-${lesson}.html`, { priority: "high" });
+  const opening = create("template", { innerHTML: await response.text() }).content.querySelector(".opening");
+  const stills = [...(opening?.querySelectorAll(".still") ?? [])];
+  const url = new URL(location);
+  const first = stills[(url.searchParams.get("stop") ?? 1) - 1];
+  const skeleton = document.querySelector(".skeleton");
+  if (!first || !skeleton) return;
+
+  // The style sheets lay out the stage and the card as children of the workspace.
+  const contents = new Map(stills.map((still) => [still, [...still.children]]));
+  const [workspace, sentence] = [".workspace", ".sentence-area"].map((selector) => opening.querySelector(selector));
+  const show = (still) => {
+    workspace.replaceChildren(sentence, ...contents.get(still));
+    const stage = workspace.querySelector(".stage");
+    setMinHeight(stage, stage);
+    // As in the app, a low screen gives up the top bar.
+    workspace.scrollIntoView();
+    workspace.querySelector(".passage").focus({ preventScroll: true });
+    url.searchParams.set("stop", stills.indexOf(still) + 1);
+    history.replaceState(null, "", url);
+  };
+  for (const [index, still] of stills.entries()) {
+    const targets = {
+      "learn-back": stills[index - 1],
+      "learn-next-caption": stills[index + 1],
+      "learn-skip": stills.at(-1),
+    };
+    for (const button of still.querySelectorAll("button")) {
+      const target = targets[button.dataset.part];
+      if (target) button.onclick = () => show(target);
+      else button.ariaDisabled = "true";
+    }
+  }
+
+  const root = document.documentElement;
+  root.lang = opening.lang;
+  root.dataset.theme = saved("quorate-theme") ?? "";
+  for (const flag of ["data-question", "data-awaiting-answer"]) root.toggleAttribute(flag, true);
+  opening.querySelector(".top-bar").append(create("p", { role: "status", textContent: MESSAGES[language].loading }));
+  const page = skeleton.parentElement;
+  page.replaceChildren(opening);
+  show(first);
+  handOver(opening, page);
+}
+
+/** Once the app has replaced the stills in `page`, gives it their focus, height and scroll position. */
+function handOver(opening, page) {
+  let [focused, scrollTop] = [undefined, 0];
+  opening.addEventListener("scroll", () => {
+    ({ scrollTop } = opening);
+  });
+  page.addEventListener("focusin", function follow({ target }) {
+    if (opening.isConnected) {
+      focused = target.dataset.part;
+      return;
+    }
+    // The app has focused the card's text, which a screen reader would read again. A caret keeps the place silently.
+    page.removeEventListener("focusin", follow);
+    queueMicrotask(() => {
+      target.blur();
+      getSelection().collapse(target, target.childNodes.length);
+      // In Chrome, Tab continues from the element that was last scrolled into view.
+      target.scrollIntoView({ block: "nearest" });
+      page.querySelector(".app").scrollTo(0, scrollTop);
+      page.querySelector(`button[data-testid=${focused}]`)?.focus({ preventScroll: true });
+    });
+  });
+  new MutationObserver((_, observer) => {
+    if (!page.querySelector("[data-testid=card]")) return;
+    observer.disconnect();
+    // The app scrolls before the next frame, and measures its stage only after that.
+    setMinHeight(page.querySelector(".stage"), opening.querySelector(".stage"));
+  }).observe(page, { childList: true, subtree: true });
 }
 
 /** `wasm` is a URL, or the promise of a response. */
@@ -130,6 +232,8 @@ if (self.document) {
   // This script runs, so the warning does not apply.
   document.querySelector(".load-warning").remove();
   window.addEventListener("quorate-download-failed", () => showStartupError(({ downloadFailed }) => [downloadFailed]));
+
+  showStills(language).catch((error) => console.info("the lesson's stills are unavailable:", error));
 
   // The release build keeps the Chinese messages in a file, which the app would only request once it runs.
   const chineseMessages = document.querySelector("meta[name=quorate-chinese]")?.content;

@@ -14,15 +14,22 @@ pub fn Skeleton() -> Html {
     let run =
         quorate_run::open(&sandbox::scenario(DEFAULT_PROTOCOL)).expect("the sandbox is valid");
     let panels = PanelData::capture(&run, None);
+    let stage = html! {
+        <StageView handle={StageHandle::default()} cluster={panels.cluster} selection={Selection::Nothing}
+            layout={DEFAULT_LAYOUT} picks_nodes=false reduced_motion=true />
+    };
     html! {
-        <div class="app skeleton with-suggestions" data-view="explore" aria-hidden="true">
+        <div class="app skeleton with-suggestions" data-view="explore" aria-hidden="true">{ empty_page(stage) }</div>
+    }
+}
+
+/// Renders the rows of the page without their controls, with `content` in the place of the stage.
+pub fn empty_page(content: Html) -> Html {
+    html! {
+        <>
             <header class="top-bar"><h1 class="brand">{ logo() }<span>{ "Quorate" }</span></h1></header>
-            <main class="workspace">
-                <div class="sentence-area" />
-                <StageView handle={StageHandle::default()} cluster={panels.cluster} selection={Selection::Nothing}
-                    layout={DEFAULT_LAYOUT} picks_nodes=false reduced_motion=true />
-            </main>
+            <main class="workspace"><div class="sentence-area" />{ content }</main>
             <div class="control-bar"><div class="tools" /></div>
-        </div>
+        </>
     }
 }

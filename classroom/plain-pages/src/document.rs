@@ -28,13 +28,17 @@ pub(crate) struct Document {
 
 impl Document {
     pub(crate) fn render(self) -> String {
-        let runtime = tokio::runtime::Builder::new_current_thread()
-            .build()
-            .expect("a runtime without any drivers can always be built");
-        let renderer = yew::LocalServerRenderer::<Root>::with_props(self).hydratable(false);
-        let html = tokio::task::LocalSet::new().block_on(&runtime, renderer.render());
-        format!("<!DOCTYPE html>\n{html}\n")
+        format!("<!DOCTYPE html>\n{}\n", render::<Root>(self))
     }
+}
+
+/// Renders a component to HTML.
+pub(crate) fn render<C: BaseComponent>(props: C::Properties) -> String {
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .build()
+        .expect("a runtime without any drivers can always be built");
+    let renderer = yew::LocalServerRenderer::<C>::with_props(props).hydratable(false);
+    tokio::task::LocalSet::new().block_on(&runtime, renderer.render())
 }
 
 #[component]

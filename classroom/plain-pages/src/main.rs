@@ -13,6 +13,7 @@ fn main() -> Result<()> {
         .context("usage: quorate-plain-pages DIST")?;
     let dist = PathBuf::from(dist);
     quorate_run::registry::install(quorate_protocols::ALL);
+    quorate_grader::install_python();
     for (path, contents) in quorate_plain_pages::files() {
         let path = dist.join(path);
         fs::create_dir_all(path.parent().unwrap_or(&dist))

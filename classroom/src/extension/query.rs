@@ -10,14 +10,16 @@ use crate::homework::state::task::TaskAttempt;
 use crate::landing::state::Page;
 use crate::lecture::built_in;
 use crate::lesson::StepIndex;
+use crate::lesson::staging::Staging;
 use crate::lesson::state::position::CoursePosition;
 use crate::overlap::design::Field;
 use crate::practice::PracticeTopic;
 
 /// The query parameters that select the classroom's content.
-pub(super) const PARAMS: [&str; 13] = [
+pub(super) const PARAMS: [&str; 14] = [
     "page",
     "lesson",
+    "stop",
     "lecture",
     "minutes",
     "task",
@@ -38,6 +40,8 @@ pub(super) fn requirement(name: &str) -> Option<TextKey> {
         "challenge" => key!("url.challenge"),
         "after" => key!("url.after"),
         "round" => key!("url.round"),
+        // It is checked when the lesson opens, since no URL of the session has it.
+        "stop" => return None,
         // A design shows each of its values in a field, with an error if it is invalid.
         _ if Field::ALL.map(Field::param).contains(&name) => return None,
         _ if PARAMS.contains(&name) => key!("url.content"),
@@ -76,6 +80,16 @@ impl Controller<'_> {
         match index(query, "challenge").filter(|index| *index < lesson.challenges().count()) {
             Some(index) => self.start_challenge_of(start.at_step(lesson.steps.len()), index),
             None => self.go_to_linked_step(start, step(query).unwrap_or_default()),
+        }
+        // The student has read this far while the app was loading.
+        if let Some(number) = query.get("stop") {
+            let opening = self.scene().staging().map_or_default(Staging::opening);
+            match index(query, "stop").and_then(|index| opening.get(index)) {
+                Some(stop) => self.player.jump_to(stop.at),
+                None => self
+                    .player
+                    .report_ignored(&format!("stop={number}"), key!("url.stop")),
+            }
         }
     }
 

@@ -12,7 +12,7 @@ pub mod staging;
 pub mod state;
 pub mod stops;
 #[cfg(feature = "ui")]
-pub(crate) mod ui;
+pub mod ui;
 pub mod units;
 pub mod validate;
 pub mod verify;

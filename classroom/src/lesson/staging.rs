@@ -10,6 +10,7 @@ use quorate_sim::scenario::file::{Caption, LayoutName};
 use quorate_view::stage::{Layer, Layers};
 use serde::{Deserialize, Serialize};
 
+use super::stops::SlideStop;
 use super::{Lesson, LessonStep};
 use crate::lecture::{Slide, SlideContent};
 
@@ -155,6 +156,13 @@ impl<'a> Staging<'a> {
     /// Returns the time of the first stop: that of the first caption or of the question.
     pub fn start(self) -> Micros {
         self.lead_in_start().unwrap_or(self.step.question.ask_at)
+    }
+
+    /// Returns the step's *opening*: its stops up to the question.
+    pub fn opening(self) -> Vec<SlideStop> {
+        let mut stops = self.step.stops(self.captions);
+        stops.retain(|stop| stop.at <= self.step.question.ask_at && !stop.is_answered);
+        stops
     }
 
     /// Returns the time from which the sequence diagram has rows.

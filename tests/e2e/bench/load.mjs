@@ -23,7 +23,9 @@ const VISITS = {
 /** Each visit ends when the page has an element that matches `ready`. */
 export const MOMENTS = {
   question: { url: QUESTION_PAGE, ready: ".options a" },
-  lesson: { url: "?lesson=majority", ready: "[data-testid=learn-next-caption], [data-testid=option-1]" },
+  lesson: { url: "?lesson=majority", ready: "[data-part=learn-next-caption], [data-testid=learn-next-caption]" },
+  // Only the app takes an answer, and its card has a test id.
+  answer: { url: "?lesson=majority", ready: "[data-testid=card]" },
   embed: { url: EMBEDDED_WRITE, ready: "[data-testid=run][data-playing=true]" },
 };
 

@@ -6,19 +6,25 @@ use std::sync::LazyLock;
 use quorate_classroom::extension::{Classroom, ClassroomSession as _};
 use quorate_classroom::lecture::built_in;
 use quorate_classroom::lecture::plain_pages::QuestionPage;
+use quorate_classroom::lesson;
 use quorate_classroom::lesson::staging::Staging;
 use quorate_classroom::lesson::state::LearnIntent;
+use quorate_classroom::lesson::state::step::CardContent;
 use quorate_core::i18n::{Lang, t};
 use quorate_core::key;
 use quorate_core::localized::LocalizedString;
 use quorate_plain_pages::pictures::{self, Room};
 use quorate_render::picture::{Picture, Shape};
+use quorate_render::stage::TextForm;
 use quorate_session::share::{ACCESSIBILITY_PAGE, ShareTab, plain_page_path};
 use quorate_session::{Intent, Tool};
 use quorate_session_harness::browser_history::BrowserHistory;
 use quorate_session_harness::user::{Launch, PAGE, TestPlugin, TestUser};
 
-static FILES: LazyLock<BTreeMap<String, String>> = LazyLock::new(quorate_plain_pages::files);
+static FILES: LazyLock<BTreeMap<String, String>> = LazyLock::new(|| {
+    quorate_grader::install_python();
+    quorate_plain_pages::files()
+});
 
 fn question_pages() -> impl Iterator<Item = QuestionPage> {
     built_in::all().iter().flat_map(QuestionPage::all_of)
@@ -344,4 +350,55 @@ fn handout_has_each_caption_and_question_below_the_picture_of_its_slide() {
         }
     }
     assert!(checked > 100, "{checked}");
+}
+
+#[test]
+fn app_starts_at_the_card_and_the_picture_of_each_still() {
+    let mut lessons_with_stills = 0;
+    for lesson in lesson::all() {
+        let html = html_of(&format!("lesson-{}", lesson.id), Lang::En);
+        lessons_with_stills += usize::from(!html.is_empty());
+        for (still, number) in html.split(r#"<div class="still">"#).skip(1).zip(1..) {
+            let url = format!("?lesson={}&stop={number}", lesson.id);
+            let mut user = open_app(&url);
+            settle(&mut user);
+            assert_eq!(user.toast_key(), None, "{url}");
+            let step = &lesson.steps[0];
+            let text = match user.session.scene().card_content() {
+                Some(CardContent::Question) => step.question.prompt.clone(),
+                Some(CardContent::Caption(index)) => LocalizedString {
+                    en: step.captions[index].en.clone(),
+                    zh: String::new(),
+                },
+                other => panic!("{url} shows {other:?}"),
+            };
+            let shown = displayed_text(still);
+            assert!(
+                shown.contains(&without_markup(&text, Lang::En)),
+                "{url}: {shown}"
+            );
+
+            let active = user.session.active_run();
+            let cluster = &active.panels().cluster;
+            let form = TextForm::of_picture(active.run(), cluster, active.layout(), Lang::En);
+            for statement in form.statements {
+                assert!(
+                    shown.contains(&displayed_text(&statement)),
+                    "{url}: {statement}"
+                );
+            }
+        }
+    }
+    assert!(lessons_with_stills >= 25);
+}
+
+#[test]
+fn stop_beyond_the_question_is_reported() {
+    for url in ["?lesson=majority&stop=99", "?lesson=majority&stop=x"] {
+        assert_eq!(
+            open_app(url).toast_key(),
+            Some(key!("url.ignored")),
+            "{url}"
+        );
+    }
 }
