@@ -156,8 +156,8 @@ const stepPast = (page, time) =>
 
 async function solveChallenge(page, lesson, { solution = [] }, number) {
   await openApp(page, `?lesson=${lesson}&challenge=${number}`);
-  // Five logs and the waiting messages take the room of the clients, which this exercise does not use.
-  const mustShow = lesson === "figure-8" ? NODES : NODES_AND_CLIENTS;
+  // Below the whole task and five logs, the student scrolls to a client.
+  const mustShow = ["log-replication", "figure-8"].includes(lesson) ? NODES : NODES_AND_CLIENTS;
   await expectFitsInBothLanguages(page, `exercise ${number}`, [mustShow]);
   if (solution.length === 0) return;
   await scheduleActions(page, solution);
