@@ -26,6 +26,8 @@ const MIN_ROWS_WIDTH: f64 = 580.0;
 const CRACK_CLEARANCE: f64 = 7.0;
 /// The step in which the rows shrink to make room for the cards of a small side.
 const ROW_HEIGHT_STEP: f64 = 2.0;
+/// A narrower stage is that of a phone.
+const MIN_WIDTH_FOR_BAND_ABOVE: f64 = 500.0;
 
 /// The areas of the log rows, the clients and the cards on a wide stage. Each has the stage's full height.
 #[derive(Clone, Copy)]
@@ -184,10 +186,11 @@ impl StageLayout {
     /// Places the clients and the card areas in a horizontal band below the rows, and returns the rest of
     /// `stage`. Of two sides, the first gets its own band above the rows, if the rows can spare the height.
     /// Otherwise the one band is above them if only that side has clients, whose requests would cross the crack.
+    /// On a phone it stays below, since a question may cover the bottom.
     pub(super) fn place_log_bands(&mut self, stage: Rect) -> Rect {
         let mut is_above = false;
         if let [first, second] = &self.log_sides()[..] {
-            is_above = second.clients.is_empty();
+            is_above = second.clients.is_empty() && stage.w >= MIN_WIDTH_FOR_BAND_ABOVE;
             let mut divided = self.clone();
             let rest = divided.place_band(first, stage, true);
             let rest = divided.place_band(second, rest, false);
