@@ -52,7 +52,7 @@ pub(super) fn question(question: &Question, context: &AppContext) -> Html {
 fn field_column(title: &LocalizedMsg, fields: &[Operand], lang: Lang) -> Html {
     html! {
         <section>
-            <h3>{ render_capitalized(title, lang) }</h3>
+            <h2>{ render_capitalized(title, lang) }</h2>
             <dl>
                 for field in fields {
                     <div>
