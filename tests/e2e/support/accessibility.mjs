@@ -24,6 +24,18 @@ function isEndpointWithItsName(element) {
   return ` ${firstClause(element.ariaLabel)}`.endsWith(` ${drawn}`);
 }
 
+/** Returns whether a control is large enough once scrolling has brought it out from under a pinned row. */
+function isLargeWhenScrolledTo(element) {
+  const scrollers = [];
+  for (let it = element.parentElement; it; it = it.parentElement) scrollers.push([it, it.scrollTop]);
+  element.scrollIntoView({ block: "center", behavior: "instant" });
+  const { x, y, width, height } = element.getBoundingClientRect();
+  const isHit = (offset) => element.contains(document.elementFromPoint(x + width / 2, y + height / 2 + offset));
+  const isLarge = Math.min(width, height) >= 24 && [-11, 11].every(isHit);
+  for (const [scroller, top] of scrollers) scroller.scrollTop = top;
+  return isLarge;
+}
+
 /** Finds violations of the rules of WCAG 2 at levels A and AA. */
 export async function findViolations(page) {
   // Contrast is wrong while an element fades in.
@@ -36,6 +48,7 @@ export async function findViolations(page) {
     for (const { target } of nodes) {
       const selector = target.join(" ");
       if (id === LABEL_IN_NAME && (await page.locator(selector).evaluate(isEndpointWithItsName))) continue;
+      if (id === "target-size" && (await page.locator(selector).evaluate(isLargeWhenScrolledTo))) continue;
       descriptions.push(`${id}: ${help} (${selector})`);
     }
   }
