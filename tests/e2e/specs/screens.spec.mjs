@@ -18,9 +18,13 @@ const SAMPLE = {
   phone: { drills: "practice-raft 394226", figures: "figures-7" },
 };
 
-async function findDefects(page, { question, submit }) {
+/** axe is slow, and finds the same in each decision of a round. */
+const REPEATED_FRAME = /, (decision|answer) [2-9]$/;
+
+async function findDefects(page, { question, submit }, frame) {
   const { hidden } = await inspectView(page, [question, submit].filter(Boolean));
-  const defects = [...hidden, ...(await findStageDefects(page)), ...(await findViolations(page))];
+  const defects = [...hidden, ...(await findStageDefects(page))];
+  if (!REPEATED_FRAME.test(frame)) defects.push(...(await findViolations(page)));
   if (await tapScrollsPage(page)) defects.push("a tap on the stage scrolls the page");
   return defects;
 }

@@ -292,6 +292,11 @@ export const OTHER_SCREENS = [
  * that cannot be visited to its end is a defect too.
  */
 export async function crawl(page, screens, check) {
+  // What one screen has saved, such as a missed rule, would change the next.
+  await page.addInitScript(() => {
+    localStorage.clear();
+    sessionStorage.clear();
+  });
   const defects = [];
   for (const { name, url, visit } of screens) {
     const inspect = async (state, parts) => {
@@ -303,9 +308,6 @@ export async function crawl(page, screens, check) {
       defects.push(...(await check(page, parts, frame)).map((defect) => `${frame}: ${defect}`));
     };
     try {
-      // What one screen has saved, such as a missed rule, would change the next.
-      await page.goto("about:blank");
-      await page.context().setStorageState({ cookies: [], origins: [] });
       await openApp(page, url);
       await visit(page, inspect);
     } catch (error) {
