@@ -1,5 +1,6 @@
 //! The sliders, simulation controls, table and download buttons of the experiments panel.
 
+use quorate_app::browser::dom;
 use quorate_app::browser::file_io::save_text;
 use quorate_app::widgets::field_value;
 use quorate_core::i18n::{TextKey, render, t};
@@ -8,6 +9,7 @@ use quorate_render::export::svg;
 use quorate_render::picture::Theme;
 use quorate_render::plot::{DESKTOP_WIDTH, ExperimentPlot, format_measured, format_value};
 use quorate_run::sweep::experiment::Slider;
+use web_sys::Element;
 use yew::prelude::*;
 
 use super::{ExperimentPanel, Msg, RUNS_PER_POINT, SAMPLE_SEED};
@@ -108,7 +110,11 @@ impl ExperimentPanel {
         ];
         let watch = |(id, name, seed): (&'static str, TextKey, Option<u64>)| {
             let seed = seed?;
-            let onclick = ctx.link().callback(move |_| Msg::OpenRun(seed));
+            let onclick = ctx.link().callback(move |_| {
+                // On a phone, the stage is below the panel.
+                dom::query::<Element>(".stage").inspect(|it| it.scroll_into_view_with_bool(false));
+                Msg::OpenRun(seed)
+            });
             let name = t(ctx.props().context.lang, name);
             Some(
                 html! { <button type="button" key={id} class="link" data-testid={id} {onclick}>{ name }</button> },
