@@ -97,11 +97,14 @@ pub(crate) fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
     };
     let passed = !results.is_empty() && results.iter().all(|result| result.passed);
     let is_solved = passed && selected_values.as_ref() == Some(&exercise.best);
-    let feedback = match (passed, is_solved) {
-        (false, _) => context.t(key!("exercise.fails")),
-        (true, false) => context.t(key!("exercise.works")),
-        (true, true) => context.t(key!("exercise.best")),
+    let chosen = selected_values.iter().flatten();
+    let mut settings = exercise.settings.iter().zip(chosen.zip(&exercise.best));
+    let feedback = match settings.find(|(_, (value, best))| value != best) {
+        _ if !passed => msg!("exercise.fails"),
+        Some((setting, _)) => msg!("exercise.works", setting = setting.name.in_lang(lang)),
+        None => msg!("exercise.best"),
     };
+    let feedback = render(&feedback, lang);
     let report = html! {
         <>
             <ul class="trials">{ for exercise.trials.iter().zip(results.iter()).map(trial_row) }</ul>
