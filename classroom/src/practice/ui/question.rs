@@ -52,7 +52,7 @@ pub(super) fn question(question: &Question, context: &AppContext) -> Html {
 fn field_column(title: &LocalizedMsg, fields: &[Operand], lang: Lang) -> Html {
     html! {
         <section>
-            <h2>{ render_capitalized(title, lang) }</h2>
+            <h2>{ non_breaking(&render_capitalized(title, lang)) }</h2>
             <dl>
                 for field in fields {
                     <div>
