@@ -111,7 +111,7 @@ fn unit_picture(unit: &Unit) -> Option<Html> {
 }
 
 /// Renders the interactive tool that is listed after this lesson, if there is one.
-fn companion(lesson_id: &str, context: &AppContext) -> Option<Html> {
+pub(super) fn companion(lesson_id: &str, context: &AppContext) -> Option<Html> {
     let row = |id: &'static str, icon, title: TextKey, detail: TextKey, intent: Intent| {
         html! {
             <li key={id}>

@@ -7,6 +7,7 @@ use quorate_grader::task;
 use quorate_session::{Intent, Session};
 use yew::prelude::*;
 
+use super::learn::companion;
 use super::thumbnail::outcome_picture;
 use super::{ListRow, heading};
 use crate::extension::ClassroomSession as _;
@@ -27,7 +28,7 @@ pub(super) fn page(session: &Session, context: &AppContext) -> Html {
                 { for built_in::all().iter().map(|lecture| lecture_card(lecture, session, context)) }
             </div>
             <div class="landing-columns">
-                <div>{ own_lectures(session, context) }</div>
+                <div>{ own_lectures(session, context) }{ tools(context) }</div>
                 <div>{ assign(session, context) }{ grade(context) }</div>
             </div>
         </>
@@ -82,6 +83,18 @@ fn own_lectures(session: &Session, context: &AppContext) -> Html {
             <p class="landing-buttons">
                 { context.button("lecture-create", "", key!("lecture.create"), create.into()) }
             </p>
+        </section>
+    }
+}
+
+/// Renders the tools that **Learn** lists beside their lessons.
+fn tools(context: &AppContext) -> Html {
+    let rows =
+        ["majority", "quorum-systems", "performance"].map(|lesson| companion(lesson, context));
+    html! {
+        <section class="landing-card">
+            <h3>{ context.t(key!("landing.teach.tools")) }</h3>
+            <ol>{ for rows.into_iter().flatten() }</ol>
         </section>
     }
 }
