@@ -165,6 +165,8 @@ impl Scene<'_> {
     fn controls(self) -> Option<&'static [Controls]> {
         use Controls::{Cluster, Details, Faults, Playback, Requests};
         match self.activity {
+            // The run behind the designer has nothing to do with the design.
+            _ if self.design().is_some() => Some(&[]),
             Activity::Practice(practice) if practice.round().is_some() => Some(&[Playback]),
             // Another protocol or size would end these.
             Activity::Practice(_) | Activity::Challenge(_) => {

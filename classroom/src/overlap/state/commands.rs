@@ -55,6 +55,8 @@ impl Controller<'_> {
         if self.player.view() == View::Guided {
             self.switch_view(View::Explore);
         }
+        // An experiment would seem to be about this run.
+        self.player.close_extension_panel();
         self.player.open_scenario(Rc::new(scenario));
     }
 

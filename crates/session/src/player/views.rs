@@ -71,6 +71,13 @@ impl Player {
         }
     }
 
+    /// Closes the side panel if an extension fills it.
+    pub fn close_extension_panel(&mut self) {
+        if let Some(Panel::Extension(..)) = self.panel() {
+            self.side_panel.reset();
+        }
+    }
+
     pub(crate) fn override_lang(&mut self, lang: Lang) {
         self.preferences.lang = lang;
         self.effects.push(BrowserEffect::ApplyPreferences);
