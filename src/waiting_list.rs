@@ -37,10 +37,10 @@ pub(crate) fn waiting_list(
                 <>{ for timers.map(|timer| timer_button(timer, lang)) }</>
             </div>
             <p class="muted" hidden={!manual.waiting.is_empty()}>{ t(lang, key!("manual.none")) }</p>
+            <p class="muted" hidden={manual.waiting.is_empty()}>{ t(lang, key!("manual.how")) }</p>
             <ul data-testid="waiting-messages">
                 { for manual.waiting.iter().map(|broadcast| row(broadcast, lang)) }
             </ul>
-            <p class="muted" hidden={manual.waiting.is_empty()}>{ t(lang, key!("manual.how")) }</p>
         </section>
     }
 }
