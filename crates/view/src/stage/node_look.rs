@@ -225,6 +225,14 @@ impl<'a> Part<'a> {
         })
     }
 
+    fn is_in_rival_quorum(&self) -> bool {
+        let pair = self.cluster.spotlight.pair.as_ref();
+        let quorums = pair
+            .filter(|pair| pair.is_contest())
+            .map(QuorumPair::members);
+        quorums.is_some_and(|both| both.iter().any(|nodes| nodes.contains(self.node.id)))
+    }
+
     /// Returns the note on the node's vote, such as "voted late". "Not asked" is omitted if the node
     /// `is_in_earlier_quorum`, because it would seem to be about that quorum.
     fn remark(&self, fill: NodeFill, is_in_earlier_quorum: bool) -> Option<Wordings> {
@@ -251,6 +259,8 @@ impl<'a> Part<'a> {
             Vote::No if self.is_for_other_value() => msg!("flow.other_value"),
             // The node's status says that it votes no.
             Vote::No if is_vote && self.node.is_refusing => return None,
+            // Inside the rival's quorum, the note would seem to be about that.
+            Vote::No if is_vote && self.is_in_rival_quorum() => return None,
             Vote::No if is_vote => msg!("stage.voted_no"),
             Vote::No => msg!("stage.said_no"),
             Vote::Late if is_vote => msg!("stage.voted_late"),
