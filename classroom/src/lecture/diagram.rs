@@ -32,8 +32,10 @@ pub static DIAGRAMS: LazyLock<Vec<Diagram>> =
 pub struct Diagram {
     /// The name in lecture files.
     pub id: String,
-    /// The name in the editor, and the text for screen readers.
+    /// The name in the editor.
     pub title: LocalizedString,
+    /// What the diagram shows, for screen readers.
+    description: LocalizedString,
     /// From back to front.
     marks: Vec<Mark>,
 }
@@ -87,7 +89,7 @@ pub fn by_id(id: &str) -> Option<&'static Diagram> {
 
 impl Diagram {
     pub fn draw(&self, lang: Lang) -> Picture {
-        let mut picture = Picture::new(WIDTH, HEIGHT, self.title.in_lang(lang));
+        let mut picture = Picture::new(WIDTH, HEIGHT, self.description.in_lang(lang));
         for mark in &self.marks {
             mark.draw(&mut picture, lang);
         }
