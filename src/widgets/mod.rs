@@ -165,7 +165,7 @@ pub(crate) fn color_class(color: SemanticColor) -> &'static str {
 }
 
 /// Returns a name such as "Node 3" or "Client A".
-pub(crate) fn endpoint_name(endpoint: Endpoint, lang: Lang) -> String {
+pub fn endpoint_name(endpoint: Endpoint, lang: Lang) -> String {
     match endpoint {
         Endpoint::Node(id) => render_capitalized(&msg!("endpoint.node", node = id), lang),
         Endpoint::Client(id) => render_capitalized(&msg!("endpoint.client", client = id), lang),

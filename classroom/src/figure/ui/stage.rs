@@ -1,9 +1,12 @@
 //! The stage while it shows a figure.
 
+use std::iter::once;
+
 use quorate_app::context::{AppContext, Button, use_app_context};
 use quorate_app::stage::draw_shape;
 use quorate_app::stage::measure::use_size;
-use quorate_core::i18n::render;
+use quorate_app::widgets::endpoint_name;
+use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::NodeId;
 use quorate_core::msg;
 use quorate_render::geometry::Rect;
@@ -47,8 +50,29 @@ pub(crate) fn FigureStage(FigureStageProps { figure }: &FigureStageProps) -> Htm
                 { for picture.shapes.iter().map(draw_shape) }
             </svg>
             { controls }
+            { row_descriptions(&view, context.lang) }
         </div>
     }
+}
+
+/// Renders the names of the rows, and what the answers say about them, for screen readers.
+fn row_descriptions(view: &FigureView, lang: Lang) -> Html {
+    let rows = (0..).map(NodeId).zip(&view.rows);
+    let items = rows.filter_map(|(node, row)| {
+        let label = row
+            .label
+            .iter()
+            .flat_map(|it| once(&it.headline).chain(&it.detail));
+        let parts: Vec<String> = row
+            .name
+            .iter()
+            .chain(label)
+            .map(|it| render(it, lang))
+            .collect();
+        let name = endpoint_name(node.into(), lang);
+        (!parts.is_empty()).then(|| html! { <li>{ name }{ ": " }{ parts.join(", ") }</li> })
+    });
+    html! { <ul class="sr-only">{ for items }</ul> }
 }
 
 /// Renders a toggle button over each cell or row that the user can mark.
