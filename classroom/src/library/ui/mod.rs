@@ -99,10 +99,12 @@ fn Search(props: &SearchProps) -> Html {
                     aria-label={context.t(key!("library.find"))} />
             </div>
             <div class="library-body">
-                if results.is_empty() {
-                    if !query.trim().is_empty() {
+                <div role="status">
+                    if results.is_empty() && !query.trim().is_empty() {
                         <p class="muted" data-testid="library-no-results">{ context.t(key!("library.no_results")) }</p>
                     }
+                </div>
+                if results.is_empty() {
                     <p class="library-suggestions">{ for suggestions(context.lang).map(suggestion) }</p>
                 } else {
                     <ol data-testid="library-results" aria-label={context.t(key!("library.results"))}>
