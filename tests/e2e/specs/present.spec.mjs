@@ -84,6 +84,10 @@ test("the bar fades after a click, with the protocol and N, but the clients keep
     await expect(bar.getByTestId(testId)).toBeVisible();
   }
   await page.getByTestId("reset").click();
+  await expect(page.getByTestId("run")).not.toHaveClass(/pointer-active/);
+  await waitForStableLayout(page);
+  await expect(bar, "it stays under the pointer").toHaveCSS("opacity", "1");
+  await page.getByTestId("stage").hover();
   await expect(bar).toHaveCSS("opacity", "0");
   await expect(page.locator(".client-buttons")).toHaveCSS("opacity", "1");
   await expectSentenceStageAndBar(page);
