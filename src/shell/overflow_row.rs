@@ -88,7 +88,8 @@ const MENU_ID: &str = "menu";
 pub(crate) fn OverflowRow(props: &OverflowRowProps) -> Html {
     let context = use_app_context();
     let row = use_node_ref();
-    let moved = use_overflow(row.clone(), &props.items);
+    let menu = use_node_ref();
+    let moved = use_overflow(row.clone(), menu.clone(), &props.items);
     let in_row = props
         .items
         .iter()
@@ -109,7 +110,7 @@ pub(crate) fn OverflowRow(props: &OverflowRowProps) -> Html {
             for (index, item) in in_row.enumerate() {
                 <div key={format!("{}-{index}", item.id)} class="row-item" data-item={item.id}>{ item.content.clone() }</div>
             }
-            <div class="menu" data-item={MENU_ID} data-testid="tools-menu">
+            <div class="menu" data-item={MENU_ID} data-testid="tools-menu" ref={menu}>
                 <Button id="more-tools" class={tool_class(is_filled)} intent={toggle_menu}
                     hint={context.t(key!("tools.more"))} expanded={is_menu_open}>
                     { outline_icon(Icon::More) }<span>{ context.t(key!("bar.more")) }</span>
@@ -124,8 +125,13 @@ pub(crate) fn OverflowRow(props: &OverflowRowProps) -> Html {
 
 /// Keeps `row` fitted to its width, and returns the ids of the items that belong in the menu.
 #[hook]
-fn use_overflow(row: NodeRef, items: &[RowItem]) -> UseStateHandle<Vec<&'static str>> {
-    let size = use_size(row.clone());
+fn use_overflow(
+    row: NodeRef,
+    menu: NodeRef,
+    items: &[RowItem],
+) -> UseStateHandle<Vec<&'static str>> {
+    // The size of the menu's button tells when the reader has changed the spacing of text.
+    let size = (use_size(row.clone()), use_size(menu));
     let moved = use_state_eq(Vec::new);
     let last_fitted = use_mut_ref(|| None);
     let mut order: Vec<_> = items
