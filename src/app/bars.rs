@@ -86,7 +86,7 @@ impl App {
         html! {
             <header class={classes!("presenter-bar", is_below_stage.then_some("control-bar"))}
                 data-testid="presenter-bar">
-                <h1 class="sr-only">{ session.run_name() }</h1>
+                <h1 class="sr-only">{ session.document_title() }</h1>
                 { self.control_row() }
                 if is_below_stage { { self.cluster_controls().unwrap_or_else(|| self.presentation_position()) } }
                 <Button id="present-end" intent={Intent::View(View::Guided)}

@@ -5,7 +5,7 @@ use quorate_app::context::{AppContext, Button, use_app_context};
 use quorate_app::dialogs::share::qr_code;
 use quorate_app::widgets::dialog::Dialog;
 use quorate_app::widgets::{announced_passage, inline_markup, non_breaking};
-use quorate_core::i18n::{Lang, render, with_fallback};
+use quorate_core::i18n::{Lang, render, t, with_fallback};
 use quorate_core::{key, msg};
 use quorate_render::qr;
 use quorate_session::share::{ShareTab, is_reachable_url};
@@ -94,6 +94,7 @@ pub(crate) fn question_card(app: &App) -> Option<Html> {
         <>
             <h2 data-testid="slide-question">{ non_breaking(step.question.prompt.in_lang(lang)) }</h2>
             { lettered_options(step, scene.is_answer_shown(), lang) }
+            if !scene.is_answer_shown() { <p class="sr-only">{ t(lang, key!("presentation.guess")) }</p> }
             if let Some(reason) = scene.shown_reason(lang) {
                 <p class="slide-reason" data-testid="slide-reason">{ inline_markup(reason) }</p>
             }
