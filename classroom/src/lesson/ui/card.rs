@@ -14,7 +14,6 @@ use quorate_core::{key, msg};
 use quorate_render::text_metrics::text_width;
 use quorate_run::catalog;
 use quorate_session::Intent;
-use quorate_sim::scenario::file::Caption;
 use web_sys::Element;
 use yew::platform::spawn_local;
 use yew::prelude::*;
@@ -86,9 +85,7 @@ pub(crate) fn LessonCard(props: &LessonCardProps) -> Html {
     let content = match (position.step(), props.content) {
         (Some(step), Some(CardContent::Explanation)) => explanation(step, props, is_read, context),
         (Some(step), Some(CardContent::Question)) => question(step, props, context),
-        (Some(step), Some(CardContent::Caption(index))) => {
-            caption(&step.captions[index], props, context)
-        }
+        (Some(step), Some(CardContent::Caption(index))) => caption(step, index, props, context),
         (Some(_), Some(CardContent::LeadIn)) => skip_prompt(key!("learn.watch"), context),
         (Some(_), None) => changed_run_notice(context),
         (None, _) => {
@@ -178,7 +175,11 @@ fn skip_prompt(prompt: TextKey, context: &AppContext) -> Html {
     }
 }
 
-fn caption(caption: &Caption, props: &LessonCardProps, context: &AppContext) -> Html {
+fn caption(step: &LessonStep, index: usize, props: &LessonCardProps, context: &AppContext) -> Html {
+    let (caption, later) = (&step.captions[index], &step.captions[index + 1..]);
+    let is_last = later.iter().all(|it| it.at >= step.question.until);
+    let awaits_verdict =
+        is_last && props.position.answer.is_some() && props.is_between_stops && !props.is_resting;
     let (text, lang) = with_fallback(context.lang, &caption.en, &caption.zh);
     let (text, lang) = match &props.stepped_event {
         Some(event) => (event.as_str(), context.lang),
@@ -189,6 +190,8 @@ fn caption(caption: &Caption, props: &LessonCardProps, context: &AppContext) -> 
     html! {
         <>
             { passage(html! { <p {class} lang={lang.tag()} data-testid="lesson-caption">{ inline_markup(text) }</p> }) }
+            // A key that is pressed in the silence before the verdict would skip it unheard.
+            <p class="sr-only">if awaits_verdict { { inline_passage(context.t(key!("learn.wait")).into()) } }</p>
             { caption_controls(props, context) }
         </>
     }
