@@ -294,6 +294,7 @@ export const OTHER_SCREENS = [
 export async function crawl(page, screens, check) {
   // What one screen has saved, such as a missed rule, would change the next.
   await page.addInitScript(() => {
+    if (location.protocol === "about:") return;
     localStorage.clear();
     sessionStorage.clear();
   });
