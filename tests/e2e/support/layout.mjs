@@ -305,10 +305,12 @@ export const findStageDefects = (page) =>
     for (const stage of [...document.querySelectorAll(".stage")].filter((it) => it.checkVisibility())) {
       const nodes = [...stage.querySelectorAll(".node .body > :first-child")];
       const boxes = nodes.map((node) => node.getBoundingClientRect());
+      // The size of a miner shows its share of the hash rate, and is down to four fifths of the usual one.
+      const leastPixels = leastNode.pixels * (stage.querySelector(".block") ? 0.8 : 1);
       for (const [index, node] of nodes.entries()) {
         const { left, right, top, bottom, width, height } = boxes[index];
         const size = Math.round(Math.min(width, height));
-        if (nodes.length <= leastNode.maxNodes && size < leastNode.pixels) {
+        if (nodes.length <= leastNode.maxNodes && size < leastPixels) {
           defects.add(`${nameOf(node)} is ${size} px across`);
         }
         const isNear = (box) => box.left < right && box.right > left && box.top < bottom && box.bottom > top;

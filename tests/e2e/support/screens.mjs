@@ -294,7 +294,8 @@ export const OTHER_SCREENS = [
 export async function crawl(page, screens, check) {
   // What one screen has saved, such as a missed rule, would change the next.
   await page.addInitScript(() => {
-    if (location.protocol === "about:") return;
+    if (location.protocol === "about:" || window.name !== "next screen") return;
+    window.name = "";
     localStorage.clear();
     sessionStorage.clear();
   });
@@ -309,6 +310,10 @@ export async function crawl(page, screens, check) {
       defects.push(...(await check(page, parts, frame)).map((defect) => `${frame}: ${defect}`));
     };
     try {
+      // A window keeps its name across loads, and a reload within a screen must keep the storage.
+      await page.evaluate(() => {
+        window.name = "next screen";
+      });
       await openApp(page, url);
       await visit(page, inspect);
     } catch (error) {
