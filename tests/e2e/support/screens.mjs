@@ -15,15 +15,19 @@ import {
   SLIDE_LINKS,
   scheduleActions,
   skipUntil,
+  waitForFrames,
   waitForStableLayout,
 } from "./app.mjs";
 import { readLessons, readRepositoryJson } from "./data.mjs";
 import { readTasks } from "./homework.mjs";
+import { findStageDefects } from "./layout.mjs";
 
 /** The rounds of "Be a node" to play. A test in classroom/src/practice/plan.rs checks that they have every drill. */
 const ROUNDS = [394226, 1, 2, 4, 5];
 /** A run that has not ended after this long at the highest speed is stopped. */
 const MAX_RUN_MS = 10_000;
+/** Nodes may pass over each other for this long. */
+const MAX_TRANSITION_MS = 3_000;
 
 const PRACTICE = "?page=practice";
 const EXAMPLES = "?page=examples";
@@ -194,7 +198,12 @@ async function listExperiments(page) {
   const questions = await page.getByTestId("experiment-picker").locator("option").allTextContents();
   return questions.map((name, index) => ({
     ...behindButton(url, "experiments-open", async (page, inspect) => {
+      // Its run starts by itself, and a frame at rest would skip a transition that never ends.
+      await page.emulateMedia({ reducedMotion: "no-preference" });
       await page.getByTestId("experiment-picker").selectOption({ index });
+      await waitForFrames(page, 10);
+      await expect.poll(() => findStageDefects(page), { timeout: MAX_TRANSITION_MS }).toEqual([]);
+      await page.emulateMedia({ reducedMotion: "reduce" });
       await visitRun(page, inspect);
     }),
     name,
