@@ -78,7 +78,7 @@ pub(crate) fn IntersectionView(props: &IntersectionViewProps) -> Html {
     };
     html! {
         <section class={classes!("intersection", step, picker.design.as_ref().map(|_| "design"))} ref={root} tabindex="-1"
-            aria-label={context.t(key!("intersection.title"))} data-testid="intersection" data-step={step}
+            role="main" aria-label={context.t(key!("intersection.title"))} data-testid="intersection" data-step={step}
             data-shared={picker.is_revealed().then(|| picker.shared().len().to_string())}>
             { card::card(picker, &props.run_rules, &text, &context) }
             <div class="intersection-diagram" ref={container}>
