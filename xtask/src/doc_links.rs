@@ -182,8 +182,8 @@ fn all_relative_links_resolve() {
 fn missing_file_or_heading_does_not_resolve() {
     let readme = paths::root().join("README.md");
     assert!(resolves(&readme, "#quorate"));
-    assert!(resolves(&readme, "CONTRIBUTING.md#contributing"));
-    assert!(!resolves(&readme, "CONTRIBUTING.md#missing"));
+    assert!(resolves(&readme, ".github/CONTRIBUTING.md#contributing"));
+    assert!(!resolves(&readme, ".github/CONTRIBUTING.md#missing"));
     assert!(!resolves(&readme, "missing.md"));
 }
 
