@@ -35,5 +35,7 @@ pub(crate) fn optimal_load(
         let excess = own.map(|&(_, share)| (share, 1.0)).chain([(load, -1.0)]);
         problem.add_constraint(excess, ComparisonOp::Le, 0.0);
     }
-    Ok(problem.solve().map_err(SolverError)?.objective())
+    let outcome = problem.solve().map_err(SolverError)?;
+    let solution = outcome.solution().expect("there is no time limit");
+    Ok(solution.objective())
 }

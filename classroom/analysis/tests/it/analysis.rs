@@ -85,7 +85,8 @@ fn load_by_duality(kinds: [(&[Mask], f64); 2], nodes: u8) -> f64 {
             problem.add_constraint(sum(quorum).chain([(lightest, -1.0)]), ComparisonOp::Ge, 0.0);
         }
     }
-    let solution = problem.solve().expect("any weights are feasible");
+    let outcome = problem.solve().expect("any weights are feasible");
+    let solution = outcome.solution().expect("there is no time limit");
     // Evaluate the bound here, so that it holds even if the solver is wrong.
     let weight = |quorum: &Mask| members(*quorum).map(|weight| solution[weight]).sum::<f64>();
     let lightest = |quorums: &[Mask]| quorums.iter().map(weight).fold(f64::INFINITY, f64::min);
