@@ -10,6 +10,9 @@ use crate::value::{OrderedFloat, Val, str_value};
 /// The built-in that stands for every type from `typing`, and for types such as `list[int]`.
 pub(crate) const TYPE_ALIAS: &str = "typing.Any";
 
+/// The built-in with which an `except` clause tests an exception. Programs have no name for it.
+pub(crate) const HANDLER_TEST: &str = "<except clause>";
+
 /// The built-ins that are the types of values.
 const BUILTIN_TYPES: &str = "\
     bool collections.Counter collections.OrderedDict collections.defaultdict collections.deque \

@@ -123,6 +123,7 @@ static FUNCTIONS: &[Builtin] = &[
     builtin("pow", 2, 2, &[], number::pow),
     builtin("iter", 1, 1, &[], general::iter),
     builtin("isinstance", 2, 2, &[], reflection::isinstance),
+    builtin(library::HANDLER_TEST, 2, 2, &[], reflection::is_handled),
     builtin("type", 1, 1, &[], reflection::type_of),
     builtin("getattr", 2, 3, &[], reflection::getattr),
     builtin("hasattr", 2, 2, &[], reflection::hasattr),
@@ -209,7 +210,8 @@ impl BuiltinId {
     pub(crate) fn reads_its_arguments(self) -> bool {
         !matches!(
             self.name(),
-            "dataclasses.replace"
+            library::HANDLER_TEST
+                | "dataclasses.replace"
                 | "iter"
                 | "itertools.islice"
                 | "isinstance"

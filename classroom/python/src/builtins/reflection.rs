@@ -69,6 +69,22 @@ pub(crate) fn isinstance(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val>
     is_instance(vm, args.first(), args.second()).map(Val::Bool)
 }
 
+/// Like [`isinstance`], but accepts only an exception class or a tuple of them.
+pub(crate) fn is_handled(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let Val::Class(root) = builtin_value("BaseException") else {
+        unreachable!("exceptions are classes");
+    };
+    let is_exception = |val: &Val| matches!(val, Val::Class(class) if vm.is_subclass(*class, root));
+    let is_valid = match args.second() {
+        Val::Tuple(classes) => classes.iter().all(is_exception),
+        class => is_exception(class),
+    };
+    if !is_valid {
+        return Err(vm_error!(TypeError, "python.expected_exception_class"));
+    }
+    isinstance(vm, args)
+}
+
 fn is_instance(vm: &Vm<'_>, val: &Val, class: &Val) -> RuntimeResult<bool> {
     Ok(match class {
         Val::Tuple(classes) | Val::TypeUnion(classes) => {

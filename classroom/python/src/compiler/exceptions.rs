@@ -9,6 +9,7 @@ use super::Compiler;
 use super::builder::{Block, CodeKind, Exit, FinallyBlock};
 use crate::ast::{CompareOp, Expr, ExprKind, SourceOffset, Stmt, StmtKind, Try};
 use crate::builtins::builtin_value;
+use crate::builtins::library::HANDLER_TEST;
 use crate::bytecode::{ExceptionHandler, Instruction};
 use crate::value::Val;
 
@@ -74,7 +75,7 @@ impl Compiler {
         for clause in &stmt.handlers {
             let mut mismatch_jump = None;
             if let Some(class) = &clause.class {
-                self.emit_constant(class.offset, &builtin_value("isinstance"));
+                self.emit_constant(class.offset, &builtin_value(HANDLER_TEST));
                 self.builder
                     .emit(class.offset, Instruction::Load(exception_slot));
                 self.compile_expr(class);

@@ -36,7 +36,27 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
         2,
         "missing_key",
     ),
-    ("try: a = {}[1]\nexcept 3: pass", 2, "expected_class"),
+    (
+        "try: a = {}[1]\nexcept 3: pass",
+        2,
+        "expected_exception_class",
+    ),
+    (
+        "try: a = {}[1]\nexcept int: pass",
+        2,
+        "expected_exception_class",
+    ),
+    (
+        "try: a = {}[1]\nexcept ValueError | KeyError: pass",
+        2,
+        "expected_exception_class",
+    ),
+    (
+        "try: a = {}[1]\nexcept (KeyError, (ValueError,)): pass",
+        2,
+        "expected_exception_class",
+    ),
+    ("isinstance(1, 3)", 1, "expected_class"),
     // Syntax
     ("a = *nodes", 1, "misplaced_star"),
     ("del 3", 1, "delete"),
