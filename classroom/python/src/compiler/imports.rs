@@ -6,9 +6,23 @@
 use quorate_core::msg;
 
 use super::Compiler;
-use super::names::all_statements;
+use super::names::{all_statements, statements_in_scope};
 use crate::ast::{Expr, ExprKind, ImportedName, SourceOffset, Stmt, StmtKind};
-use crate::builtins::library;
+use crate::builtins::{function_names, library};
+
+/// Returns the names that `statements` import, except by a wildcard.
+fn imports_in<'a>(
+    statements: &[&'a Stmt],
+) -> impl Iterator<Item = (SourceOffset, &'a ImportedName)> {
+    statements.iter().flat_map(|stmt| {
+        let imports = match &stmt.kind {
+            StmtKind::Import(imports) => imports.as_slice(),
+            _ => &[],
+        };
+        let named = imports.iter().filter(|it| !it.qualified.ends_with('*'));
+        named.map(|import| (stmt.offset, import))
+    })
+}
 
 impl Compiler {
     /// Records the program's imports, which apply everywhere regardless of their position.
@@ -30,6 +44,28 @@ impl Compiler {
                             qualified: qualified.to_owned(),
                         })
                     }));
+            }
+        }
+        self.check_local_imports(program);
+    }
+
+    /// Reports the imports in functions and classes that would change the meaning of a name outside them.
+    fn check_local_imports(&mut self, program: &[Stmt]) {
+        let global = statements_in_scope(program);
+        let global: Vec<_> = imports_in(&global).collect();
+        for (offset, import) in imports_in(&all_statements(program)) {
+            let ImportedName { local, qualified } = import;
+            if global
+                .iter()
+                .any(|(_, it)| it.local == *local && it.qualified == *qualified)
+            {
+                continue;
+            }
+            let hides_builtin = local != qualified && function_names().any(|name| name == local);
+            let mut others = self.imports.iter();
+            if hides_builtin || others.any(|it| it.local == *local && it.qualified != *qualified) {
+                let message = msg!("python.local_import", name = local.as_str());
+                self.diagnostics.unsupported(offset, message);
             }
         }
     }

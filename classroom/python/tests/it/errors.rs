@@ -277,6 +277,12 @@ const UNSUPPORTED_CASES: &[(&str, usize, &str)] = &[
         4,
         "setter",
     ),
+    ("from time import sleep", 1, "local_import"),
+    (
+        "from math import floor as f\nfrom math import ceil as f",
+        1,
+        "local_import",
+    ),
     ("a = hash(1)", 1, "unsupported"),
     ("a = 'x'.zfill(3)", 1, "unsupported"),
     ("a = 0xff", 1, "unsupported"),
