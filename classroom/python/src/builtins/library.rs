@@ -19,32 +19,25 @@ const BUILTIN_TYPES: &str = "\
     dict float int list range set str tuple type types.NoneType";
 
 /// The library names other than functions that `from module import *` binds.
-const OTHER_NAMES: [&str; 24] = [
-    "collections.namedtuple",
-    "dataclasses.dataclass",
-    "dataclasses.field",
-    "enum.Enum",
-    "enum.StrEnum",
-    "enum.auto",
-    "math.e",
-    "math.inf",
-    "math.pi",
-    "operator.attrgetter",
-    "operator.itemgetter",
-    "time.sleep",
-    "typing.Callable",
-    "typing.ClassVar",
-    "typing.Dict",
-    "typing.Final",
-    "typing.Iterable",
-    "typing.List",
-    "typing.NamedTuple",
-    "typing.Optional",
-    "typing.Sequence",
-    "typing.Set",
-    "typing.Tuple",
-    "typing.Union",
-];
+const OTHER_NAMES: &str = "\
+    collections.namedtuple dataclasses.dataclass dataclasses.field enum.Enum enum.Flag enum.IntEnum \
+    enum.IntFlag enum.StrEnum enum.auto math.e math.inf math.pi operator.attrgetter operator.itemgetter \
+    time.sleep";
+
+/// The names that `from typing import *` binds in Python 3.11, except for the aliases of `collections.Counter`
+/// and `collections.OrderedDict`, and for `Any`, which is a built-in.
+const TYPING_NAMES: &str = "\
+    AbstractSet Annotated AnyStr AsyncContextManager AsyncGenerator AsyncIterable AsyncIterator \
+    Awaitable BinaryIO ByteString Callable ChainMap ClassVar Collection Concatenate Container \
+    ContextManager Coroutine DefaultDict Deque Dict Final ForwardRef FrozenSet Generator Generic \
+    Hashable IO ItemsView Iterable Iterator KeysView List Literal LiteralString Mapping MappingView \
+    Match MutableMapping MutableSequence MutableSet NamedTuple Never NewType NoReturn NotRequired \
+    Optional ParamSpec ParamSpecArgs ParamSpecKwargs Pattern Protocol Required Reversible Self \
+    Sequence Set Sized SupportsAbs SupportsBytes SupportsComplex SupportsFloat SupportsIndex \
+    SupportsInt SupportsRound TYPE_CHECKING Text TextIO Tuple Type TypeAlias TypeGuard TypeVar \
+    TypeVarTuple TypedDict Union Unpack ValuesView assert_never assert_type cast clear_overloads \
+    dataclass_transform final get_args get_origin get_overloads get_type_hints is_typeddict \
+    no_type_check no_type_check_decorator overload reveal_type runtime_checkable";
 
 /// Built-in functions, classes and constants of CPython that are missing here.
 const UNSUPPORTED_BUILTINS: &str = "\
@@ -146,8 +139,10 @@ pub(crate) fn lookup(name: &str) -> Option<Val> {
     }
 }
 
-pub(crate) fn qualified_names() -> impl Iterator<Item = &'static str> {
-    function_names().chain(OTHER_NAMES)
+pub(crate) fn qualified_names() -> impl Iterator<Item = String> {
+    let names = function_names().chain(OTHER_NAMES.split(' '));
+    let types = TYPING_NAMES.split(' ').map(|name| format!("typing.{name}"));
+    names.map(str::to_owned).chain(types)
 }
 
 fn is_listed(list: &str, name: &str) -> bool {

@@ -41,7 +41,7 @@ impl Compiler {
                     .extend(library::qualified_names().filter_map(|qualified| {
                         Some(ImportedName {
                             local: qualified.strip_prefix(prefix)?.to_owned(),
-                            qualified: qualified.to_owned(),
+                            qualified,
                         })
                     }));
             }

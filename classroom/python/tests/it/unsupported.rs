@@ -156,3 +156,22 @@ fn feature_that_the_vm_refuses_is_listed_alike_but_is_harmless_until_reached() {
     let supported = "a = nodes is None or 1 is 1, f'{1:>3} {1:.1f}', sorted([], key=len), [].sort(key=len), {}.update(a=1)";
     assert_eq!(unsupported_features(&in_start(supported)), []);
 }
+
+#[test]
+fn wildcard_import_has_the_effect_of_naming_the_member() {
+    for (module, name, statement) in [
+        ("typing", "TypeVar", "T = TypeVar('T')"),
+        ("typing", "Literal", "K = Literal['a']"),
+        ("typing", "cast", "a = cast(int, 1)"),
+        ("enum", "IntEnum, auto", "class E(IntEnum): A = auto()"),
+    ] {
+        let [wildcard, named] = ["*", name].map(|names| {
+            let program = format!(
+                "from {module} import {names}\n{statement}\n{}",
+                in_start("pass")
+            );
+            first_error(&program).map(|(line, message, _)| (line, message))
+        });
+        assert_eq!(wildcard, named, "{statement}");
+    }
+}
