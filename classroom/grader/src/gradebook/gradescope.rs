@@ -91,6 +91,8 @@ impl Gradebook {
 
 fn check_tests(entry: Entry, format: &Format) -> Vec<Value> {
     let title = entry.task.title.in_lang(format.lang);
+    let first = entry.checks().next();
+    let passes_first = first.is_some_and(|(_, result)| result.is_passed());
     let tests = entry.checks().map(|(check, result)| {
         let mut output = render(&result.message(), format.lang);
         if let Some(link) = result
@@ -100,12 +102,17 @@ fn check_tests(entry: Entry, format: &Format) -> Vec<Value> {
             output = format!("{output}\n{link}");
         }
         let points = entry.points_for(result);
-        if result.is_passed() && points == 0 {
+        let is_withheld = result.is_passed() && points == 0;
+        let name = format!("{title}: {}", check.name.in_lang(format.lang));
+        // Whether the program beats the starter depends on the checks that are graded by hand.
+        if is_withheld && passes_first && entry.verdict() == Some(CheckVerdict::Unsupported) {
+            return json!({ "name": name, "max_score": 1, "output": output });
+        }
+        if is_withheld {
             let note = entry.starter_note();
             let note = note.unwrap_or_else(|| msg!("gradebook.first_check_required"));
             output = format!("{}\n{output}", render(&note, format.lang));
         }
-        let name = format!("{title}: {}", check.name.in_lang(format.lang));
         // Such a check has neither passed nor failed, so it gets no score.
         if result
             .failure()

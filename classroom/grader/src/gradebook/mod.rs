@@ -250,9 +250,8 @@ impl<'a> Entry<'a> {
 
     /// Returns a note if the program scores nothing because it does no better than the starter.
     pub fn starter_note(&self) -> Option<LocalizedMsg> {
-        // A program that could not run has not been compared with anything.
-        let has_run = self.verdict() == Some(CheckVerdict::Wrong)
-            || self.checks().any(|(_, result)| result.is_passed());
+        // A program that could not run to its end has not been compared with anything.
+        let has_run = self.verdict() == Some(CheckVerdict::Wrong);
         let (file, task) = (self.submission.file.as_str(), self.task.id.as_str());
         if self.earns_points || self.report.is_err() {
             None

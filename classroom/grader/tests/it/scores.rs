@@ -85,6 +85,20 @@ fn score_needs_the_first_check_and_one_that_the_starter_fails() {
 }
 
 #[test]
+fn unsupported_program_is_not_said_to_be_no_better_than_the_starter() {
+    let mut own = report(0b001);
+    for result in &mut own.results {
+        if let CheckResult::Failed(failure) = result {
+            failure.kind = FailureKind::Unsupported;
+        }
+    }
+    let mut gradebook = gradebook_of("durability", "");
+    gradebook.record(0, own, Some(&report(0b001)));
+    assert_score(&gradebook, 0, false, "unsupported");
+    assert!(!gradebook.to_gradescope(&FORMAT).contains("\"failed\""));
+}
+
+#[test]
 fn starter_that_solves_its_task_gets_full_marks() {
     let starter = &task::find("durability").unwrap().starter.program;
     let mut gradebook = gradebook_of("durability", starter);
