@@ -2,7 +2,7 @@
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_session::files::OpenedScenario;
-use quorate_session::{Document, Intent, View};
+use quorate_session::{Document, Intent, Tool, View};
 use quorate_sim::scenario::file::ScenarioFile;
 
 use crate::activity::{Activity, RunState};
@@ -17,7 +17,7 @@ pub enum LibraryIntent {
     Close,
     /// Opens the run that shows a real system or a use case.
     OpenSystem(&'static RealSystem),
-    /// Opens a tool that needs a run on screen, and that a lesson does not have.
+    /// Opens a tool that needs a run on screen, and that a lesson or an exercise does not have.
     OpenOnRun(Box<Intent>),
 }
 
@@ -29,10 +29,19 @@ impl Controller<'_> {
     ) -> Result<Option<Intent>, LocalizedMsg> {
         match intent {
             LibraryIntent::OpenOnRun(intent) => {
-                if self.player.view() == View::Guided {
+                let has_own_controls = matches!(
+                    self.scene().activity,
+                    Activity::Challenge(_) | Activity::Practice(_) | Activity::Figure(_)
+                );
+                if has_own_controls || self.player.view() == View::Guided {
                     self.explore()?;
                 }
                 self.close_navigation();
+                // That intent would close an open comparison.
+                let is_comparing = self.player.active_run.second().is_some();
+                if is_comparing && matches!(*intent, Intent::OpenTool(Tool::Compare)) {
+                    return Ok(None);
+                }
                 return self.intercept(*intent);
             }
             LibraryIntent::Open => self.player.modal = dialogs::LIBRARY,

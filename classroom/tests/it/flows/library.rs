@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use expect_test::expect;
+use quorate_classroom::activity::Activity;
 use quorate_classroom::extension::{ClassroomSession as _, dialogs};
 use quorate_classroom::landing::state::Page;
 use quorate_classroom::lecture;
@@ -113,18 +114,46 @@ fn tools_are_the_first_result_for_their_names() {
     assert!(misses.is_empty(), "{misses:#?}");
 }
 
+fn choose(user: &mut TestUser, query: &str) {
+    user.dispatch(LibraryIntent::Open.into());
+    let intent = search(user.session.presets(), query)[0].intent();
+    user.dispatch(intent);
+}
+
 #[test]
-fn tool_opens_on_a_run_from_a_lesson_or_a_page() {
-    for start in [("lesson", "partitions"), ("view", "explore")] {
-        let mut user = open_with_query(&[start]);
-        user.dispatch(Page::Teach.into());
-        user.dispatch(LibraryIntent::Open.into());
-        let intent = search(user.session.presets(), "manual mode")[0].intent();
-        user.dispatch(intent);
-        let session = &user.session;
-        assert!(session.active_run().run().is_manual(), "{start:?}");
-        assert!(session.classroom().page.is_none() && *session.modal() == Modal::None);
-        assert_eq!(session.view(), View::Explore);
+fn tool_opens_on_a_free_run_from_anywhere() {
+    let starts: [&[_]; 5] = [
+        &[("view", "explore")],
+        &[("lesson", "partitions")],
+        &[("lesson", "majority"), ("challenge", "1")],
+        &[("practice", "raft")],
+        &[("open", "raft-logs-figure-8c")],
+    ];
+    for start in starts {
+        for is_behind_page in [false, true] {
+            let mut user = open_with_query(start);
+            if is_behind_page {
+                user.dispatch(Page::Teach.into());
+            }
+            choose(&mut user, "manual mode");
+            let session = &user.session;
+            assert!(session.active_run().run().is_manual(), "{start:?}");
+            assert!(
+                matches!(session.scene().activity, Activity::Sandbox),
+                "{start:?}"
+            );
+            assert!(session.classroom().page.is_none() && *session.modal() == Modal::None);
+            assert_eq!(session.view(), View::Explore);
+        }
+    }
+}
+
+#[test]
+fn comparison_stays_open_when_it_is_chosen_again() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    for _ in 0..2 {
+        choose(&mut user, "compare");
+        assert!(user.session.active_run().second().is_some());
     }
 }
 
