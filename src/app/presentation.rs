@@ -162,7 +162,7 @@ impl App {
                 <Button id="what-if-back" class="primary" intent={Intent::Present(PresentIntent::DiscardChanges)}>
                     { context.t(key!("presentation.back")) }
                 </Button>
-                if let Some(warning) = what_if.warning { <small>{ context.t(warning) }</small> }
+                for warning in what_if.warnings { <small>{ context.t(warning) }</small> }
                 <div class="what-if-ending" aria-live="polite">
                     if let Some(lines) = self.session.active_run().what_if_report(context.lang) {
                         <ul data-testid="what-if-ending">

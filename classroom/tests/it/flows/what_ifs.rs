@@ -367,6 +367,24 @@ fn broken_rule_keeps_the_whole_script_until_the_presenter_acts() {
 }
 
 #[test]
+fn what_if_names_every_broken_rule() {
+    let mut user = present_manual_run();
+    user.dispatch(Intent::DisableRule("count_replies_only", true));
+    user.dispatch(Intent::DisableRule("forget_on_restart", true));
+    let what_if = user
+        .session
+        .active_run()
+        .what_if()
+        .expect("rules are broken");
+    let title = render(&what_if.title, Lang::En);
+    assert!(
+        title.contains("Forget votes") && title.contains(", "),
+        "{title}"
+    );
+    assert_eq!(what_if.warnings.len(), 2);
+}
+
+#[test]
 fn what_if_in_manual_mode_says_that_its_messages_wait() {
     let ending = ending_of("quorums", 2, Intent::ApplyAction(Action::Manual(true)));
     assert!(ending.contains("messages wait") && !ending.contains("Undecided"));

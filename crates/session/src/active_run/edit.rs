@@ -85,8 +85,8 @@ impl ActiveRun {
                 return Ok(Edited { document, notice });
             }
             Edit::Setup(change) => {
-                let (old, branch) = match (&change, self.switched_rule(), &self.document.presented)
-                {
+                let switched = self.switched_rules().next();
+                let (old, branch) = match (&change, switched, &self.document.presented) {
                     // A rule that a what-if has switched is not one of the settings to keep.
                     (SetupChange::Reset, Some(_), Some(presented)) => {
                         (&presented.document, presented.moment.branch)

@@ -29,8 +29,8 @@ pub(super) type EndingCache = Memo<(Vec<TimedAction>, Vec<TimedAction>, Micros),
 #[derive(Clone, PartialEq, Debug)]
 pub struct WhatIf {
     pub title: LocalizedMsg,
-    /// If a rule has been disabled, what can go wrong without it. This particular run may not show that.
-    pub warning: Option<TextKey>,
+    /// What can go wrong without each rule that has been disabled. This particular run may not show that.
+    pub warnings: Vec<TextKey>,
 }
 
 /// One command of the presenter.
@@ -97,10 +97,10 @@ impl ActiveRun {
         })
     }
 
-    /// Returns the rule that a what-if has switched, and whether it is now disabled.
-    pub(super) fn switched_rule(&self) -> Option<(&SafetyRule, bool)> {
-        let presented = &self.document.presented.as_ref()?.document;
-        self.panels().protocol.rules.iter().find_map(|rule| {
+    /// Returns the rules that a what-if has switched, and whether each is now disabled.
+    pub(super) fn switched_rules(&self) -> impl Iterator<Item = (&SafetyRule, bool)> {
+        self.panels().protocol.rules.iter().filter_map(|rule| {
+            let presented = &self.document.presented.as_ref()?.document;
             let disables =
                 |scenario: &Scenario| scenario.disabled_rules.iter().any(|id| id == rule.id);
             let is_disabled = disables(&self.document.scenario);
@@ -111,21 +111,27 @@ impl ActiveRun {
     /// Returns the what-if, if the presenter has switched a rule or has acted on the current branch.
     pub fn what_if(&self) -> Option<WhatIf> {
         self.document.presented.as_ref()?;
-        let (switch, warning) = match self.switched_rule() {
+        let disabled = self
+            .switched_rules()
+            .filter(|(_, is_disabled)| *is_disabled);
+        let warnings = disabled.map(|(rule, _)| rule.hint).collect();
+        let switches = self.switched_rules().map(|(rule, is_disabled)| {
             // A rule's name describes the protocol without it.
-            Some((rule, true)) => (Some(rule.name.into()), Some(rule.hint)),
-            Some((rule, false)) => (Some(msg!("what_if.without", rule = rule.name)), None),
-            None => (None, None),
-        };
+            if is_disabled {
+                rule.name.into()
+            } else {
+                msg!("what_if.without", rule = rule.name)
+            }
+        });
         let actions = self.interventions().map(Intervention::describe);
-        let mut changes = switch.into_iter().chain(actions);
+        let mut changes = switches.chain(actions);
         let join = |first, second| msg!("what_if.list", first = first, second = second);
         let named = changes.by_ref().take(MAX_NAMED_CHANGES).reduce(join)?;
         let title = match changes.next() {
             Some(_) => msg!("what_if.title.more", changes = named),
             None => msg!("what_if.title", changes = named),
         };
-        Some(WhatIf { title, warning })
+        Some(WhatIf { title, warnings })
     }
 
     /// Returns the time of the last scheduled action, or the time at which the audience's question is
@@ -161,7 +167,7 @@ impl ActiveRun {
         let lines = ending.lines.iter().map(|line| render(line, lang));
         // The author's note assumes the author's rules.
         let note = self.constraints.what_if_note.clone();
-        let note = note.filter(|_| self.switched_rule().is_none());
+        let note = note.filter(|_| self.switched_rules().next().is_none());
         Some(lines.chain(note).collect())
     }
 
