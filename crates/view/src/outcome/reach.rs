@@ -3,7 +3,9 @@
 //! A node *reaches* those that are running and exchange messages with it in both directions, including itself.
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
+use quorate_protocol_api::placement::{Access, PartialAccess};
 use quorate_protocol_api::quorum::Quorum;
+use quorate_protocol_api::view_model::Counting;
 
 use super::{Assessor, Severity};
 use crate::facts::Side;
@@ -112,11 +114,33 @@ impl Assessor<'_> {
         }
     }
 
-    /// Returns whether the probe has found that a collector completes writes without reaching a quorum, as it can
-    /// if other nodes pass its messages on.
-    pub(super) fn is_refuted(&self, reach: &Reach) -> bool {
+    /// Returns whether more than the collectors' own links decides what the next request gets.
+    pub(super) fn is_misleading(&self, reach: &Reach) -> bool {
+        let cursor = self.run.cursor();
+        let running = reach.able.union(reach.unable);
+        let access = |node, among| cursor.access(self.reached_by(node, among), self.key());
+        let lacks_willing_voters = reach
+            .unable
+            .iter()
+            .any(|it| access(it, running).allows_writes());
+        let splits_reads_from_writes = reach.collectors.iter().any(|node| {
+            matches!(
+                access(node, running),
+                Access::Partial(PartialAccess::ReadsOnly | PartialAccess::WritesOnly)
+            )
+        });
+        let able_collectors = reach.collectors.intersection(reach.able);
+        // If every node counts, the voters need quorums of their own.
+        let lacks_able_voters = self.info.counting == Some(Counting::EveryNode)
+            && able_collectors
+                .iter()
+                .any(|it| !access(it, reach.able).allows_writes());
+        // Other nodes may pass on a collector's messages, or its quorum may have to be a local one.
         let serving = self.diagnosis.map_or(NodeSet::EMPTY, |it| it.serving);
-        !self.info.has_leader && !serving.intersection(reach.short()).is_empty()
+        let is_refuted = !self.info.has_leader
+            && !serving.is_empty()
+            && reach.collectors.intersection(serving) != able_collectors;
+        lacks_willing_voters || splits_reads_from_writes || lacks_able_voters || is_refuted
     }
 
     fn share(&self, node: NodeId, running: NodeSet) -> Option<Share> {

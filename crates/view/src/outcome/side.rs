@@ -146,14 +146,14 @@ impl Assessor<'_> {
         })
     }
 
-    /// Keeps `reach` only if it explains the availability. If the probe contradicts it, neither is claimed.
+    /// Keeps `reach` only if it explains the availability. If something else decides, neither is claimed.
     fn reconcile(
         &self,
         availability: SideAvailability,
         reach: Option<Reach>,
     ) -> (SideAvailability, Option<Reach>) {
         match availability {
-            SideAvailability::Quorum if reach.is_some_and(|it| self.is_refuted(&it)) => {
+            SideAvailability::Quorum if reach.is_some_and(|it| self.is_misleading(&it)) => {
                 (SideAvailability::Unknown, None)
             }
             SideAvailability::Quorum => (availability, reach),
