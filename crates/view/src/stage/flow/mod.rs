@@ -31,6 +31,7 @@ use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::view_model::{Counting, Phase, ProtocolInfo};
 use quorate_run::Run;
 
+use crate::outcome::SideAvailability;
 use crate::spotlight::{Scene, Spotlight};
 use crate::stage::ClusterView;
 use crate::stage::count::Count;
@@ -98,9 +99,28 @@ impl FlowView {
     fn next_threshold(&self, scene: &Scene) -> Option<&Threshold> {
         if self.awaits_election(scene) {
             self.election_threshold.as_ref()
+        } else if self.fails_in_first_phase(scene) {
+            self.read_threshold.as_ref()
         } else {
             self.write_threshold.as_ref()
         }
+    }
+
+    /// Returns whether a side has no quorum although it reaches a write quorum, because its writes begin with a read.
+    fn fails_in_first_phase(&self, scene: &Scene) -> bool {
+        let Some(condition) = scene.shown_condition() else {
+            return false;
+        };
+        let is_met = |threshold: &Option<Threshold>| {
+            Some(threshold.as_ref()?.quorum.is_met(condition.reached?))
+        };
+        let is_short = condition.availability == SideAvailability::NoQuorum
+            || condition
+                .reach
+                .is_some_and(|it| it.short() == it.collectors);
+        is_short
+            && is_met(&self.write_threshold) == Some(true)
+            && is_met(&self.read_threshold) == Some(false)
     }
 
     fn step_of(&self, phase: Phase) -> Option<usize> {
