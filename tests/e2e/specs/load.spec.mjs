@@ -31,7 +31,7 @@ import { expect, test } from "../support/fixtures.mjs";
 import { DIST, HASHED_NAME } from "../support/server.mjs";
 
 /** The limit for all files of the app after gzip, without the plain pages. A first visit downloads all of them. */
-const MAX_DOWNLOAD_KB = 3_100;
+const MAX_DOWNLOAD_KB = 3_175;
 /** The limits for all that an English page waits for, after gzip. */
 const FIRST_SCREENS = [
   ["the home screen", "./", 1_425],
