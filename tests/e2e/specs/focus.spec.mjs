@@ -26,6 +26,11 @@ const skipUntil = (page, testId) =>
     skip?.click();
   }, testId);
 
+function isPlaceOnCard() {
+  const passage = document.querySelector("[data-testid=card] .passage");
+  return [document.activeElement, getSelection().anchorNode].includes(passage);
+}
+
 /** Records all that the app's live regions say. Returns a function that returns what one of them has said. */
 async function listen(page) {
   await page.addInitScript(() => {
@@ -49,7 +54,9 @@ for (const lesson of readLessons()) {
     await openApp(page, `?lesson=${lesson.id}`);
     for (const [index, step] of lesson.steps.entries()) {
       await expectLessonStep(page, lesson.id, index + 1);
-      await expect(page.getByTestId("card").locator(".passage:focus")).toBeVisible();
+      // After the stills of the first step, a caret keeps the place instead of the focus.
+      if (index === 0) await page.waitForFunction(isPlaceOnCard);
+      else await expect(page.getByTestId("card").locator(".passage:focus")).toBeVisible();
       const options = step.question?.options ?? [];
       if (options.length > 0) {
         await skipUntil(page, "learn-reveal");
