@@ -44,6 +44,8 @@ pub struct SearchReport {
     pub progress: Option<SearchProgress>,
     /// The counterexamples found in this slice.
     pub counterexamples: Vec<Counterexample>,
+    /// All counterexamples that are held back because they cannot be played.
+    pub unplayable: Vec<Counterexample>,
     pub coverage: Coverage,
     pub is_done: bool,
 }
@@ -141,13 +143,14 @@ impl JobRunner {
     fn suspend_search(
         &mut self,
         mut search: Box<CounterexampleSearch>,
-        mut counterexamples: Vec<Counterexample>,
+        counterexamples: Vec<Counterexample>,
     ) -> JobOutput {
         let memory_bytes = (self.memory_bytes)();
-        counterexamples.extend(search.enforce_memory_limit(memory_bytes));
+        search.enforce_memory_limit(memory_bytes);
         let report = SearchReport {
             progress: search.progress(),
             counterexamples,
+            unplayable: search.unplayable(),
             coverage: search.coverage(),
             is_done: search.is_done(),
         };

@@ -69,9 +69,8 @@ pub struct CounterexampleSearch {
     traces: BTreeMap<PropertyId, Vec<Step<DynProtocol>>>,
     /// The properties that some pass has checked in states in which they could have failed.
     exercised: Vec<PropertyId>,
-    /// The first counterexample that cannot be played. If the library can show the bug, it waits for the
-    /// end of the search.
-    unplayable: Option<Counterexample>,
+    /// The counterexamples that are held back while the search looks for ones that can be played.
+    unplayable: BTreeMap<PropertyId, Counterexample>,
 }
 
 impl CounterexampleSearch {
@@ -107,7 +106,7 @@ impl CounterexampleSearch {
             active: None,
             traces: BTreeMap::new(),
             exercised: Vec::new(),
-            unplayable: None,
+            unplayable: BTreeMap::new(),
             job,
             scenario,
             cases,
@@ -115,7 +114,7 @@ impl CounterexampleSearch {
     }
 
     /// Expands about `states` more states, stopping early at a violation. Returns the new
-    /// counterexamples.
+    /// counterexamples, except for the [`unplayable`](Self::unplayable) ones.
     pub fn run_for(&mut self, states: u64) -> Vec<Counterexample> {
         let Some(mut active) = self.active.take().or_else(|| self.start_next_pass()) else {
             return Vec::new();
@@ -138,15 +137,13 @@ impl CounterexampleSearch {
             Some(reason) => self.finish_pass(&active, reason),
             None => self.active = Some(active),
         }
-        counterexamples.extend(self.take_unplayable());
         counterexamples
     }
 
-    /// Returns the counterexample that cannot be played, once the search has ended without a better one.
-    fn take_unplayable(&mut self) -> Option<Counterexample> {
-        let is_done = self.is_done();
-        let found = self.unplayable.take_if(|_| is_done)?;
-        (!self.traces.contains_key(&found.property)).then_some(found)
+    /// Returns the counterexamples that cannot be played and have no replacement yet. Only a job with
+    /// library starts holds them back. They are among the results wherever the search ends.
+    pub fn unplayable(&self) -> Vec<Counterexample> {
+        self.unplayable.values().cloned().collect()
     }
 
     /// Minimizes and schedules a violation.
@@ -171,7 +168,7 @@ impl CounterexampleSearch {
         }
         // Without steps, the run has violated the property already.
         if found.schedule.is_none() && !steps.is_empty() && !self.job.library_starts.is_empty() {
-            self.unplayable.get_or_insert(found);
+            self.unplayable.entry(violation.property).or_insert(found);
             return None;
         }
         // The library is only a fallback, so one counterexample makes it unnecessary.
@@ -180,6 +177,7 @@ impl CounterexampleSearch {
             // The job's own scenario may still have a counterexample to the same property.
             return Some(found);
         }
+        self.unplayable.remove(&violation.property);
         self.traces.insert(violation.property, steps);
         let is_open = |id: &PropertyId| is_falsifiable(id.kind()) && !self.traces.contains_key(id);
         self.pending_passes
@@ -213,14 +211,12 @@ impl CounterexampleSearch {
     }
 
     /// Ends the search if `bytes`, the memory use of the whole process, exceeds the job's limit.
-    /// Returns the counterexample that has waited for the end, if any.
-    pub fn enforce_memory_limit(&mut self, bytes: u64) -> Option<Counterexample> {
+    pub fn enforce_memory_limit(&mut self, bytes: u64) {
         if bytes > self.job.max_bytes {
             self.coverage = self.coverage_if_stopped(StopReason::MemoryLimit);
             self.active = None;
             self.pending_passes.clear();
         }
-        self.take_unplayable()
     }
 
     /// Returns the coverage so far, in which the unfinished passes count as cancelled. Once the

@@ -143,6 +143,8 @@ pub struct SearchState {
     pub target: Option<SearchTarget>,
     pub progress: Option<SearchProgress>,
     pub counterexamples: Rc<Vec<Counterexample>>,
+    /// The counterexamples that are shown only if the search ends without better ones.
+    unplayable: Vec<Counterexample>,
     /// What the search has covered so far.
     pub coverage: Option<Coverage>,
     /// Whether the user has edited the bounds, which then carry over to the next search.
@@ -213,12 +215,14 @@ impl SearchState {
         self.status = SearchStatus::Starting;
         self.progress = None;
         self.counterexamples = Rc::default();
+        self.unplayable.clear();
         self.coverage = None;
         Some(job)
     }
 
     /// Ends the search early. Before the first report, there is no coverage to show.
     pub(crate) fn stop(&mut self) {
+        Rc::make_mut(&mut self.counterexamples).append(&mut self.unplayable);
         self.status = match self.coverage {
             Some(_) => SearchStatus::Finished,
             None => SearchStatus::Configuring,
@@ -229,7 +233,12 @@ impl SearchState {
     pub(crate) fn on_report(&mut self, report: SearchReport) -> Option<(ToastKind, LocalizedMsg)> {
         self.progress = report.progress.or(self.progress);
         self.coverage = Some(report.coverage);
-        let violated = report.counterexamples.last().cloned();
+        self.unplayable = report.unplayable;
+        let mut found = report.counterexamples;
+        if report.is_done {
+            found.append(&mut self.unplayable);
+        }
+        let violated = found.last().cloned();
         if report.is_done {
             self.status = SearchStatus::Finished;
         } else if violated.is_some() {
@@ -242,7 +251,7 @@ impl SearchState {
                 .is_done
                 .then(|| (ToastKind::Info, msg!("search.done.announce")));
         };
-        Rc::make_mut(&mut self.counterexamples).extend(report.counterexamples);
+        Rc::make_mut(&mut self.counterexamples).extend(found);
         let property = labels::violation_name(&self.target.as_ref()?.protocol, &violated);
         Some((
             ToastKind::Violation,
@@ -322,6 +331,7 @@ mod tests {
         SearchReport {
             progress: None,
             counterexamples: Vec::new(),
+            unplayable: Vec::new(),
             coverage: Coverage {
                 passes: vec![pass],
                 cases: Vec::new(),

@@ -6,13 +6,15 @@ use quorate_core::ids::Micros;
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::view_model::SafetyRule;
 use quorate_run::search::{Counterexample, CounterexampleSearch, LibraryStart, STATES_PER_BATCH};
-use quorate_run::{PropertyStatus, protocol_info};
-use quorate_session::jobs::{Job, JobOutput, SearchReport};
+use quorate_run::{PropertyStatus, catalog, protocol_info};
+use quorate_session::jobs::{Job, JobOutput, JobRunner, SearchReport};
 use quorate_session::search::SearchIntent;
+use quorate_session::search::state::SearchStatus;
 use quorate_session::{Intent, View};
 use quorate_sim::scenario::Scenario;
 use quorate_test_support::{all_protocols, all_scenarios, par_map, scenario_with, tier};
 
+use crate::flows::search_worker::SearchWorker;
 use crate::flows::user::{TestUser, open_with_query};
 
 /// The most states that a search may visit before its first counterexample. The browser benchmark
@@ -29,6 +31,14 @@ fn open_sandbox(protocol: &'static str) -> TestUser {
 
 /// Clicks Search, and returns the first counterexample, unless there is none in `max_states`.
 fn search(user: &mut TestUser, max_states: u64) -> Option<Counterexample> {
+    search_until(user, |search| search.coverage().states() > max_states)
+}
+
+/// Clicks Search, and reports to the session at the first counterexample, or once `is_enough` holds.
+fn search_until(
+    user: &mut TestUser,
+    is_enough: impl Fn(&CounterexampleSearch) -> bool,
+) -> Option<Counterexample> {
     user.dispatch(Intent::Search(SearchIntent::Open));
     user.dispatch(Intent::Search(SearchIntent::Start));
     let Some((id, Job::Search(job))) = user.take_jobs().pop() else {
@@ -36,16 +46,14 @@ fn search(user: &mut TestUser, max_states: u64) -> Option<Counterexample> {
     };
     let mut search = CounterexampleSearch::new(job).expect("the job is valid");
     let mut counterexamples = Vec::new();
-    while counterexamples.is_empty() && !search.is_done() {
-        if search.coverage().states() > max_states {
-            return None;
-        }
+    while counterexamples.is_empty() && !search.is_done() && !is_enough(&search) {
         counterexamples = search.run_for(64 * STATES_PER_BATCH);
     }
     let first = counterexamples.first().cloned();
     let report = SearchReport {
         progress: search.progress(),
         counterexamples,
+        unplayable: search.unplayable(),
         coverage: search.coverage(),
         is_done: search.is_done(),
     };
@@ -143,6 +151,45 @@ fn counterexample_can_be_played_wherever_the_repeated_run_has_got_to() {
         let name = format!("at {:?}", user.now());
         find_and_play(&mut user, &name);
     });
+}
+
+/// Opens a moment from which the first counterexample cannot be played.
+fn open_expired_lock() -> TestUser {
+    let mut user = open_with_query(&[]);
+    let scenario = catalog::by_id("lock-no-fencing").expect("the scenario is built in");
+    user.dispatch(Intent::OpenScenario(Rc::new(scenario)));
+    user.wait_until_settled("the example");
+    user.dispatch(Intent::GoToTime(Micros(3_000_000)));
+    user
+}
+
+fn shows_unplayable(user: &TestUser) -> bool {
+    let mut shown = user.session.search().state().counterexamples.iter();
+    shown.any(|found| found.schedule.is_none())
+}
+
+#[test]
+fn stopped_search_shows_the_counterexample_that_cannot_be_played() {
+    let mut user = open_expired_lock();
+    search_until(&mut user, |search| !search.unplayable().is_empty());
+    assert!(!shows_unplayable(&user));
+    user.dispatch(Intent::Search(SearchIntent::Stop));
+    assert!(shows_unplayable(&user));
+}
+
+#[test]
+fn finished_search_shows_the_counterexample_that_cannot_be_played() {
+    let mut user = open_expired_lock();
+    user.dispatch(Intent::Search(SearchIntent::Open));
+    user.dispatch(Intent::Search(SearchIntent::Start));
+    let mut worker = SearchWorker::start_with(&mut user, JobRunner::new(|| 0, None), 20_000);
+    worker.run(&mut user);
+    while user.session.search().state().status == SearchStatus::Found {
+        assert!(!shows_unplayable(&user));
+        user.dispatch(Intent::Search(SearchIntent::Resume));
+        worker.run(&mut user);
+    }
+    assert!(shows_unplayable(&user));
 }
 
 #[test]
