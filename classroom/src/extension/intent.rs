@@ -181,7 +181,10 @@ impl Controller<'_> {
             // Stay in the task, so that further edits are still saved as its solution.
             let text = text.to_owned();
             self.reopen_program(&text);
-        } else if self.player.view() == View::Present && scene.staging().is_some() {
+        } else if self.player.view() == View::Present
+            && scene.is_at_step_or_slide()
+            && scene.staging().is_some()
+        {
             // A slide begins at its first caption, which may be long after the start of its run.
             let second = scene.active.document().second.clone();
             self.restart_step();

@@ -154,14 +154,19 @@ impl<'a> Scene<'a> {
         self.position.filter(|_| self.activity.is_lesson())
     }
 
+    /// Returns `true` at a step or a slide. The end of a lesson is neither.
+    pub(crate) fn is_at_step_or_slide(self) -> bool {
+        self.step().is_some() || self.lecture_slide().is_some()
+    }
+
     /// Returns `true` unless the user has changed or replaced the run of the current step.
     pub fn is_step_unchanged(self) -> bool {
-        let is_at_lesson_end = self.step().is_none() && self.lecture_slide().is_none();
         let disabled_rules = &self.active.initial_scenario().disabled_rules;
         let has_its_rules = self
             .step()
             .is_none_or(|step| step.scenario.disabled_rules == *disabled_rules);
-        is_at_lesson_end || (self.is_step_run && has_its_rules && !self.active.is_modified())
+        !self.is_at_step_or_slide()
+            || (self.is_step_run && has_its_rules && !self.active.is_modified())
     }
 
     /// Returns the position in the course if it is on screen, with its run unchanged.

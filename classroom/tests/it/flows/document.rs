@@ -111,6 +111,18 @@ fn reset_of_a_lesson_run_keeps_its_settings_and_its_plan() {
 }
 
 #[test]
+fn reset_of_a_presented_exercise_can_be_undone() {
+    let mut user = open_with_query(&[]);
+    user.dispatch(LearnIntent::StartExercise(0).into());
+    user.dispatch(Intent::View(View::Present));
+    let run = user.session.active_run().id();
+    user.dispatch(Intent::ResetRun);
+    assert_ne!(user.session.active_run().id(), run);
+    user.dispatch(Intent::Undo);
+    assert_eq!(user.session.active_run().id(), run);
+}
+
+#[test]
 fn contradictory_acceptors_survive_a_link_and_a_reload() {
     let mut user = open_with_query(&[]);
     user.dispatch(Intent::OpenPreset("paxos-acceptors"));
