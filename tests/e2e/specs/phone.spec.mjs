@@ -231,6 +231,17 @@ test("the arrow scrolls to the end of Why, and further taps in its place do noth
   await expect(page.getByTestId("learn-next")).not.toHaveText("Why?");
 });
 
+test("in landscape, the keys begin below a sentence of several lines", async ({ page }) => {
+  await page.setViewportSize(LANDSCAPE_PHONE);
+  await openApp(page, "?page=article-1");
+  await tap(page, "run-outline-sharding-1");
+  await expect(page.locator(".replica-bar")).toBeVisible();
+  await waitForStableLayout(page);
+  const sentence = await page.locator(".sentence-area .sentence-row").boundingBox();
+  const keys = await page.locator(".replica-bar").boundingBox();
+  expect(keys.y).toBeGreaterThanOrEqual(sentence.y + sentence.height - 1);
+});
+
 // ---- The demo ----
 
 for (const [orientation, viewport] of [
