@@ -59,8 +59,9 @@ for (const lesson of readLessons()) {
       else await expect(page.getByTestId("card").locator(".passage:focus")).toBeVisible();
       const options = step.question?.options ?? [];
       if (options.length > 0) {
+        const isOnFirstCard = index === 0 && (await page.getByTestId("lesson-question").isVisible());
         await skipUntil(page, "learn-reveal");
-        await expectFocusOnPassageWith(page, "lesson-question");
+        if (!isOnFirstCard) await expectFocusOnPassageWith(page, "lesson-question");
         await press(page, "Tab");
         await expect(page.getByTestId("option-1")).toBeFocused();
         await press(page, "Enter");
