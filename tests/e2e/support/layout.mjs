@@ -222,10 +222,14 @@ export const findPhoneDefects = (page) =>
         scroller.scrollTop += inner.top - outer.top;
         // The text of an answer scrolls beneath the picture.
         const stage = scroller.querySelector(".stage");
-        if (stage && !stage.contains(element) && getComputedStyle(stage).position === "sticky") {
-          const covered = stage.getBoundingClientRect();
-          const { top, left } = element.getBoundingClientRect();
-          if (left >= covered.left) scroller.scrollTop -= Math.max(0, covered.bottom - top);
+        if (!stage || getComputedStyle(stage).position !== "sticky") continue;
+        const covered = stage.getBoundingClientRect();
+        const { top, left } = element.getBoundingClientRect();
+        if (stage.contains(element)) {
+          // A high picture sticks with its top out of view, until the text is scrolled back.
+          if (top < outer.top) scroller.scrollTop = 0;
+        } else if (left >= covered.left) {
+          scroller.scrollTop -= Math.max(0, covered.bottom - top);
         }
       }
     };
