@@ -5,12 +5,16 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import { expect } from "./app.mjs";
 
-/** Runs in the page. Waits for the stage, whose layout follows its size a frame later. */
+/** Runs in the page. Waits until the element rests, since the stage fades to a new layout after a change of its size. */
 async function centerOf(element) {
-  await new Promise(requestAnimationFrame);
-  await new Promise(requestAnimationFrame);
-  const { x, y, width, height } = element.getBoundingClientRect();
-  return { x: Math.round(x + width / 2), y: Math.round(y + height / 2) };
+  for (let last; ;) {
+    await new Promise(requestAnimationFrame);
+    await new Promise(requestAnimationFrame);
+    const { x, y, width, height } = element.getBoundingClientRect();
+    const center = { x: Math.round(x + width / 2), y: Math.round(y + height / 2) };
+    if (center.x === last?.x && center.y === last?.y && !document.querySelector(".stage[data-fading]")) return center;
+    last = center;
+  }
 }
 
 async function freePort() {
