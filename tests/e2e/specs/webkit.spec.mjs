@@ -10,7 +10,10 @@ const byTestId = (testId) => `[data-testid=${testId}]`;
 /** Runs in the page. Collects the errors from now on. */
 function collectErrors() {
   globalThis.errors = [];
-  addEventListener("error", ({ message }) => globalThis.errors.push(message));
+  addEventListener("error", ({ message }) => {
+    // This notice means that a size has changed twice in one frame. The observer gets the second change in the next.
+    if (!message.startsWith("ResizeObserver loop")) globalThis.errors.push(message);
+  });
   addEventListener("unhandledrejection", ({ reason }) => globalThis.errors.push(String(reason)));
   addEventListener("securitypolicyviolation", ({ violatedDirective }) => globalThis.errors.push(violatedDirective));
 }
