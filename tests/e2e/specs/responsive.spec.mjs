@@ -88,6 +88,7 @@ for (const { name, details, viewports, axe } of TIERS) {
       await expectPartitions(page, "3 4 5|1 2");
       await checkState(page, "a partition and a crashed node", LAPTOP, "light");
       await press(page, "3");
+      await expect(page.getByTestId("tab-inspect")).toBeVisible();
       for (const [tab, viewport, colorScheme] of [
         ["inspect", PHONE, "dark"],
         ["sequence", LAPTOP, "light"],
