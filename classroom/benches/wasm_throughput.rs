@@ -18,13 +18,15 @@ use quorate_classroom::practice::{
     generate,
 };
 use quorate_core::ids::Micros;
-use quorate_run::{Run, catalog, open};
+use quorate_run::{Run, catalog, open, registry};
 
+// The runner fails if the page does not answer for 30 seconds, and a measurement can take longer.
 #[cfg(target_arch = "wasm32")]
-wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);
+wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_dedicated_worker);
 
 #[cfg_attr(target_arch = "wasm32", wasm_bindgen_test::wasm_bindgen_test)]
 fn throughput() {
+    registry::install(quorate_protocols::ALL);
     for nodes in [5, 31] {
         let rate = median::<5>(|| events_per_second(nodes));
         report(&format!("events_per_second_{nodes}"), rate);
@@ -36,6 +38,7 @@ fn throughput() {
 /// Times every question of five rounds per topic, and the consequence of every wrong choice.
 #[cfg_attr(target_arch = "wasm32", wasm_bindgen_test::wasm_bindgen_test)]
 fn practice_latency() {
+    registry::install(quorate_protocols::ALL);
     let mut question_ms = Vec::new();
     let mut consequence_ms = Vec::new();
     for topic in PracticeTopic::ALL {
