@@ -52,9 +52,21 @@ impl fmt::Display for Row {
     }
 }
 
+/// Prints the results of the finished parts even if a later one fails.
 pub fn run(sh: &Shell, args: &Args) -> Result<()> {
-    let is_selected = |part| args.parts.is_empty() || args.parts.contains(&part);
     let mut rows = Vec::new();
+    let result = run_parts(sh, args, &mut rows);
+    if !rows.is_empty() {
+        println!("\n| Measurement | Value | Target | |\n|---|---:|---:|---|");
+        for row in rows {
+            println!("{row}");
+        }
+    }
+    result
+}
+
+fn run_parts(sh: &Shell, args: &Args, rows: &mut Vec<Row>) -> Result<()> {
+    let is_selected = |part| args.parts.is_empty() || args.parts.contains(&part);
     if is_selected(Part::Native) {
         // Selecting the bench targets avoids an optimized build of every crate's unit tests.
         let bench = cmd!(
@@ -75,12 +87,6 @@ pub fn run(sh: &Shell, args: &Args) -> Result<()> {
     }
     if is_selected(Part::Page) {
         rows.extend(page(sh, args.baseline.as_deref())?);
-    }
-    if !rows.is_empty() {
-        println!("\n| Measurement | Value | Target | |\n|---|---:|---:|---|");
-        for row in rows {
-            println!("{row}");
-        }
     }
     Ok(())
 }
