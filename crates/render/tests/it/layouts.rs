@@ -8,6 +8,7 @@ use quorate_render::geometry::Point;
 use quorate_render::layout::{Arrangement, StageLayout};
 use quorate_render::picture::{ColorToken, Shape};
 use quorate_render::stage::{GroupKind, StageFrame};
+use quorate_render::viewport::Viewport;
 use quorate_run::{MessageId, Run};
 use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
@@ -141,4 +142,25 @@ fn vote_flies_to_the_seat_that_it_then_fills() {
         }
         assert_eq!(votes, 2, "{protocol}");
     }
+}
+
+#[test]
+fn side_without_clients_takes_no_room_from_three_logs() {
+    // The stage of a slide beside its question.
+    let viewport = Viewport {
+        width: 782.0,
+        height: 460.0,
+        ..STAGE_VIEWPORT
+    };
+    let radius = |run: &Run| {
+        let arrangement = Arrangement::from_layout(LayoutName::Logs, run.newest_leader());
+        StageLayout::for_cluster(viewport, arrangement, &cluster_view(run), true).nodes[0].r
+    };
+    let mut scenario = scenario_with("raft", &[("nodes", "3")]);
+    scenario.schedule.clear();
+    let mut run = open_scenario(&scenario);
+    run.advance_to(millis(3_000));
+    let before = radius(&run);
+    run.act(Action::Isolate(NodeId(2))).expect("node 3 exists");
+    assert_eq!(radius(&run), before);
 }

@@ -26,6 +26,8 @@ const MIN_ROWS_WIDTH: f64 = 580.0;
 const CRACK_CLEARANCE: f64 = 7.0;
 /// The step in which the rows shrink to make room for the cards of a small side.
 const ROW_HEIGHT_STEP: f64 = 2.0;
+/// A side without clients seldom has a count, so it gets a band only if the rows stay this high.
+const MIN_ROW_HEIGHT_FOR_SPARE_BAND: f64 = 80.0;
 /// A narrower stage is that of a phone.
 const MIN_WIDTH_FOR_BAND_ABOVE: f64 = 500.0;
 
@@ -194,7 +196,12 @@ impl StageLayout {
             let mut divided = self.clone();
             let rest = divided.place_band(first, stage, true);
             let rest = divided.place_band(second, rest, false);
-            if self.centered_rows(rest).row_height >= MIN_FULL_ROW_HEIGHT {
+            let least = if is_above {
+                MIN_ROW_HEIGHT_FOR_SPARE_BAND
+            } else {
+                MIN_FULL_ROW_HEIGHT
+            };
+            if self.centered_rows(rest).row_height >= least {
                 *self = divided;
                 return rest;
             }
