@@ -28,6 +28,8 @@ pub enum Advice {
     /// After `remedy`, the cluster answers new requests.
     Restore {
         remedy: Remedy,
+        /// Other repairs that have worked in the probe, but that a candidate could defeat while links are cut.
+        unreliable: Vec<Repair>,
         blocker: Option<BlockingNode>,
         /// Whether the write that the status reports must be repeated, because it has failed or cannot be rescued.
         write_again: bool,
@@ -112,8 +114,10 @@ pub(crate) fn advice(
         let is_discarded = requests
             .iter()
             .any(|request| request.write_fate() == Some(WriteFate::Discarded));
-        return reliable_remedy(cluster, diagnosis.remedy()?).map(|remedy| Advice::Restore {
+        let (remedy, unreliable) = split_remedy(cluster, diagnosis.remedy()?)?;
+        return Some(Advice::Restore {
             remedy,
+            unreliable,
             blocker,
             write_again: is_discarded || probed_requests.any(|probed| probed.is_doomed),
         });
@@ -121,18 +125,20 @@ pub(crate) fn advice(
     availability(run, cluster, diagnosis)
 }
 
-/// Returns `remedy` without its unreliable repairs, or `None` if none is left. While links are cut and a node
-/// is a candidate, only healing the links is reliable, since the candidate could depose the leader.
-fn reliable_remedy(cluster: &ClusterView, remedy: Remedy) -> Option<Remedy> {
+/// Splits `remedy` into its reliable part and its unreliable repairs of nodes, or returns `None` if no part is reliable.
+/// While links are cut and a node is a candidate, only healing the links is, since the candidate could depose the leader.
+fn split_remedy(cluster: &ClusterView, remedy: Remedy) -> Option<(Remedy, Vec<Repair>)> {
     let mut roles = cluster.nodes.iter().map(|node| node.view.kind);
     match remedy {
         _ if !has_cut_links(cluster) || !roles.any(|kind| kind == RoleKind::Candidate) => {
-            Some(remedy)
+            Some((remedy, Vec::new()))
         }
-        Remedy::AnyOf(repairs) => repairs
-            .contains(&Repair::HealAll)
-            .then(|| Remedy::AnyOf(vec![Repair::HealAll])),
-        Remedy::Combined(repair) => repair.heal.then_some(remedy),
+        Remedy::AnyOf(mut repairs) if repairs.contains(&Repair::HealAll) => {
+            repairs.retain(|repair| !matches!(repair, Repair::Heal(_) | Repair::HealAll));
+            Some((Remedy::AnyOf(vec![Repair::HealAll]), repairs))
+        }
+        Remedy::AnyOf(_) => None,
+        Remedy::Combined(repair) => repair.heal.then_some((remedy, Vec::new())),
     }
 }
 

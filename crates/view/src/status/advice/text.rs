@@ -31,6 +31,7 @@ impl Advice {
             }
             Advice::Restore {
                 ref remedy,
+                ref unreliable,
                 blocker,
                 write_again,
             } => {
@@ -42,7 +43,9 @@ impl Advice {
                 } else {
                     msg!("diagnosis.restore", repairs = repairs)
                 };
-                with_blocker(blocker, advice)
+                let alternative = describe_choice(unreliable)
+                    .map(|repairs| msg!("diagnosis.may_help", repairs = repairs));
+                with_blocker(blocker, alternative.into_iter().fold(advice, sentences))
             }
             Advice::Resolve(ref remedy) => {
                 msg!("diagnosis.resolve", repairs = describe_remedy(remedy))
@@ -96,16 +99,13 @@ fn with_blocker(blocker: Option<BlockingNode>, advice: LocalizedMsg) -> Localize
 
 fn describe_remedy(remedy: &Remedy) -> LocalizedMsg {
     match remedy {
-        Remedy::AnyOf(repairs) => repair_phrases(repairs)
-            .into_iter()
-            .reduce(|first, second| msg!("diagnosis.or", first = first, second = second))
-            .expect("every repair has a phrase"),
+        Remedy::AnyOf(repairs) => describe_choice(repairs).expect("every repair has a phrase"),
         Remedy::Combined(repair) => describe_combined(*repair),
     }
 }
 
-/// Returns one phrase for each kind of repair.
-fn repair_phrases(repairs: &[Repair]) -> Vec<LocalizedMsg> {
+/// Offers a choice among `repairs`, with one phrase for each kind. Returns `None` if there are none.
+fn describe_choice(repairs: &[Repair]) -> Option<LocalizedMsg> {
     let nodes = |select: fn(&Repair) -> Option<NodeId>| -> NodeSet {
         repairs.iter().filter_map(select).collect()
     };
@@ -154,7 +154,8 @@ fn repair_phrases(repairs: &[Repair]) -> Vec<LocalizedMsg> {
             .filter(|_| !heals_all)
             .map(|client| msg!("diagnosis.heal_client", client = client)),
     ];
-    phrases.into_iter().flatten().collect()
+    let join = |first, second| msg!("diagnosis.or", first = first, second = second);
+    phrases.into_iter().flatten().reduce(join)
 }
 
 fn describe_combined(repair: CombinedRepair) -> LocalizedMsg {
