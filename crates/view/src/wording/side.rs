@@ -326,7 +326,16 @@ pub(crate) fn describe_sides(
             vec![verdict(severity, lead), Clause::plain(body)]
         }
         _ => {
-            let sides = conditions.iter().map(|side| describe_side(side));
+            let sides = conditions.iter().filter_map(|side| {
+                let clause = describe_side(side);
+                // The sizes of the sides would suggest that the larger one wins.
+                if side.is_partitioned && ignores_majority(side) {
+                    let body = None;
+                    clause.lead.is_some().then_some(Clause { body, ..clause })
+                } else {
+                    Some(clause)
+                }
+            });
             let split = conditions.iter().filter(|it| it.is_partitioned);
             let rule = split.copied().find_map(describe_rule).map(Clause::plain);
             let clauses = [Clause::plain(fault)].into_iter().chain(sides);
@@ -376,6 +385,14 @@ pub(crate) fn describe_side(condition: &Condition, vocabulary: &Vocabulary) -> C
         lead,
         body: Some(body),
     }
+}
+
+fn ignores_majority(condition: &Condition) -> bool {
+    condition.prospect() == Prospect::Unknown
+        && matches!(
+            condition.rule,
+            Some(WriteRule::Minority(_) | WriteRule::InSync(_))
+        )
 }
 
 /// Says how a write is decided, if that stands in for a prediction.
