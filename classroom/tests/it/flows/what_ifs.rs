@@ -339,6 +339,25 @@ fn heal_says_what_it_has_not_repaired() {
 }
 
 #[test]
+fn heal_after_a_stale_read_ends_on_the_replicas() {
+    let mut user = present_slide("raft", 20);
+    while user.session.scene().shown_reason(Lang::En).is_none() {
+        click(&mut user);
+    }
+    user.press_keys(&["h"]);
+    click(&mut user);
+    let ending = ending(&user);
+    assert!(
+        ending.starts_with("Healed. All 3 nodes have x = 9."),
+        "{ending}"
+    );
+    assert!(
+        ending.contains("Earlier, **A: read x** → 4, stale"),
+        "{ending}"
+    );
+}
+
+#[test]
 fn crash_of_the_leader_late_in_a_long_run_ends_with_an_election() {
     for (nodes, at) in [(5, "200s"), (9, "60s")] {
         let run = json!({"protocol": "raft", "params": {"nodes": nodes}, "plan": []});

@@ -314,10 +314,15 @@ impl<'a> SceneBuilder<'a> {
                 .filter(|_| request.answered.is_some());
             read.is_some_and(|read| missed_command(self.run, read).is_some())
         };
-        // The replicas of a stale read may have been repaired since, so the violation stands for it.
-        let shows_violation = self.condition.is_some_and(|condition| {
-            matches!(condition.state, SideState::Violated(_))
-                && condition.cause.step > request.invoke_step
+        // The replicas of a stale read may have caught up since, so it gives way to a repair or to the violation.
+        let is_outdated = self.condition.is_some_and(|condition| {
+            let cause = condition.cause;
+            if matches!(condition.state, SideState::Violated(_)) {
+                cause.step > request.invoke_step
+            } else {
+                cause.is_repair()
+                    && response_step(self.run, request).is_some_and(|step| step < cause.step)
+            }
         });
         let has_conflict = count.is_some_and(|count| {
             let nearby = self.attempts.for_requests();
@@ -325,7 +330,7 @@ impl<'a> SceneBuilder<'a> {
         });
         request.write_fate() == Some(WriteFate::Lost)
             || has_conflict && !self.is_overwritten(request)
-            || !shows_violation && is_stale()
+            || !is_outdated && is_stale()
     }
 
     fn is_current_vote(&self, vote: &TallyRecord, request: Option<&RequestState>) -> bool {
