@@ -325,6 +325,12 @@ fn heal_says_what_it_has_not_repaired() {
             "Violated earlier",
         ),
         ("raft", 12, "x = 4** overwritten", "Undecided"),
+        (
+            "raft",
+            12,
+            "x = 5 has been overwritten",
+            "waits for the answer",
+        ),
     ] {
         let mut user = present_slide(lecture, slide);
         click(&mut user);

@@ -89,8 +89,19 @@ impl RequestOutcome {
                     )
                 }
             }
-            Reason::OthersAbsent(missing) => {
-                describe_missing(describe_absence(missing), tally?, request)?
+            Reason::OthersAbsent {
+                missing,
+                crashed_voters,
+            } => {
+                let shortage = describe_missing(describe_absence(missing), tally?, request)?;
+                if crashed_voters.is_empty() {
+                    shortage
+                } else {
+                    sentences(
+                        shortage,
+                        msg!("reason.crashed_since", nodes = crashed_voters),
+                    )
+                }
             }
             Reason::VotersDown(nodes) => {
                 let votes = describe_votes(tally?);
@@ -121,9 +132,21 @@ impl RequestOutcome {
             Reason::ClientCutOff { client, node } => {
                 msg!("status.client_cut_off", client = client, node = node)
             }
+            Reason::RedirectedPastCut { client, node } => msg!(
+                "reason.redirected_past_cut",
+                client = client,
+                node = node,
+                request = request
+            ),
             Reason::MessagesLost(nodes) => {
                 msg!("reason.messages_lost", request = request, nodes = nodes)
             }
+            Reason::ChosenAbsent { chosen, absent } => msg!(
+                "reason.chosen_absent",
+                request = request,
+                nodes = chosen,
+                absent = absent
+            ),
             Reason::RecipientPaused { client, node } => {
                 msg!("status.recipient_paused", client = client, node = node)
             }
@@ -142,10 +165,14 @@ impl RequestOutcome {
                 msg!("status.no_outcome", client = client, request = request)
             }
             Reason::Adopted {
-                proposer, value, ..
+                proposer,
+                promisers,
+                value,
+                ..
             } => {
                 msg!(
                     "status.adopted",
+                    nodes = promisers,
                     node = proposer,
                     value = value,
                     request = request
@@ -158,6 +185,11 @@ impl RequestOutcome {
                 node = proposer,
                 other = winner,
                 request = request
+            ),
+            Reason::Overwritten => msg!(
+                "reason.overwritten",
+                request = request,
+                client = self.id.client
             ),
             Reason::Job { redelivery, state } => describe_job(redelivery, state, request),
             Reason::CoinSpent(other) => msg!("reason.coin_spent", other = other),

@@ -118,7 +118,31 @@ pub(super) fn missing_voters(run: &Run, attempt: &TallyView) -> Option<Reason> {
     let tally = &attempt.tally;
     let missing = tally.voters.difference(tally.yes);
     let faults = run.cursor().world.fault_state();
-    Missing::new(run, &faults, missing, tally).map(Reason::OthersAbsent)
+    Some(Reason::OthersAbsent {
+        missing: Missing::new(run, &faults, missing, tally)?,
+        crashed_voters: tally.yes.intersection(faults.crashed),
+    })
+}
+
+/// Explains a request that lacks the answers of its chosen replicas, although others might be able to give them.
+pub(super) fn absent_replicas(
+    run: &Run,
+    request: &RequestState,
+    attempt: &TallyView,
+) -> Option<Reason> {
+    let tally = &attempt.tally;
+    let chosen = request.replicas.filter(|chosen| *chosen != tally.voters)?;
+    let network = &run.cursor().world.network;
+    let is_absent = |node: &NodeId| {
+        !run.running_nodes().contains(*node)
+            || !network.is_connected(tally.collector.into(), (*node).into())
+    };
+    let absent: NodeSet = chosen
+        .difference(tally.yes)
+        .iter()
+        .filter(is_absent)
+        .collect();
+    (!absent.is_empty()).then_some(Reason::ChosenAbsent { chosen, absent })
 }
 
 /// Finds a node to which the client of `request` has been redirected, although it has no link to it.
@@ -129,7 +153,7 @@ pub(super) fn unusable_redirect(run: &Run, request: &RequestState) -> Option<Rea
             id,
             response: Response::Redirect(node),
         } if id == request.id && !network.is_connected(client.into(), node.into()) => {
-            Some(Reason::ClientCutOff { client, node })
+            Some(Reason::RedirectedPastCut { client, node })
         }
         _ => None,
     })

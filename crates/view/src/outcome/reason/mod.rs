@@ -41,7 +41,11 @@ pub enum Reason {
         were_stopped: bool,
     },
     /// Faults keep away all voters that have not voted yes.
-    OthersAbsent(Missing),
+    OthersAbsent {
+        missing: Missing,
+        /// The nodes that have crashed after their yes, and so are not among the missing ones.
+        crashed_voters: NodeSet,
+    },
     /// The quorum includes these nodes, which crashed after they had voted.
     VotersDown(NodeSet),
     /// The collector, the payload, is paused, so more votes may have been cast than it has counted.
@@ -59,8 +63,12 @@ pub enum Reason {
     },
     /// The client waits for `node`, or is redirected to it as the leader, but the link between them is cut.
     ClientCutOff { client: ClientId, node: NodeId },
+    /// The client has been redirected to `node`, but the link between them is cut.
+    RedirectedPastCut { client: ClientId, node: NodeId },
     /// Messages between these nodes have been lost since the request began, on links that are still cut.
     MessagesLost(NodeSet),
+    /// The client has `chosen` some of the replicas, and faults keep the `absent` ones from answering.
+    ChosenAbsent { chosen: NodeSet, absent: NodeSet },
     /// The client waits for a node that is paused.
     RecipientPaused { client: ClientId, node: NodeId },
     /// This node has answered a read with "busy", and there is no leader.
@@ -73,9 +81,10 @@ pub enum Reason {
     GaveUpOnChosen(ClientId),
     /// A node has answered that it cannot tell the outcome, so the client has stopped waiting without a timeout.
     NoOutcome(ClientId),
-    /// A promise has reported `value`, which the proposer must prefer to that of the request.
+    /// One of the `promisers` has reported `value`, which the proposer must prefer to that of the request.
     Adopted {
         proposer: NodeId,
+        promisers: NodeSet,
         value: Command,
         is_chosen: bool,
     },
@@ -86,6 +95,8 @@ pub enum Reason {
     SlotTaken(Command),
     /// Like `SlotTaken`, but `winner` had committed before the request began, and `proposer` had not learned that.
     SlotMissed { proposer: NodeId, winner: Command },
+    /// Every copy of the write has been overwritten, and its client still waits.
+    Overwritten,
     /// The write is a job. `redelivery` has the node that did not acknowledge it, and the one that got it next.
     Job {
         redelivery: Option<(NodeId, NodeId)>,
@@ -145,7 +156,7 @@ impl Reason {
             Reason::DidNotWait(_)
                 | Reason::DidWithout { .. }
                 | Reason::WaitedFor { .. }
-                | Reason::OthersAbsent(_)
+                | Reason::OthersAbsent { .. }
                 | Reason::Contested(_)
                 | Reason::LeaseExpired
                 | Reason::Job {
@@ -194,6 +205,7 @@ impl Judge<'_> {
                         faults::cut_client_link(run, request)
                             .or_else(adopted)
                             .or_else(|| uncounted(run, request, interrupted?))
+                            .or_else(|| rivals::overwritten(run, request))
                     }
                     Activity::Sent | Activity::Held(_) | Activity::Confirming { .. } => None,
                 }
@@ -203,12 +215,14 @@ impl Judge<'_> {
                     .or_else(|| faults::cut_client_link(run, request))
                     .or_else(|| match obstacle {
                         None => faults::paused_recipient(run, request)
+                            .or_else(|| faults::absent_replicas(run, request, attempt?))
                             .or_else(|| rivals::successor_without(run, request, attempt?))
                             .or_else(|| self.no_repair(request))
                             .or_else(|| faults::unusable_redirect(run, request))
                             .or_else(|| faults::lost_messages(run, request)),
                         Some(Obstacle::TooFewVotes(attempt)) => {
-                            faults::missing_voters(run, attempt)
+                            faults::absent_replicas(run, request, attempt)
+                                .or_else(|| faults::missing_voters(run, attempt))
                         }
                         Some(Obstacle::NoLeader) => reads::turned_away(run, request),
                         Some(_) => None,
@@ -216,7 +230,11 @@ impl Judge<'_> {
             }
             RequestProgress::TimedOut { obstacle, .. } => rivals::chosen_value(run, request)
                 .or_else(|| faults::interrupted_count(run, request, obstacle.as_ref()))
-                .or_else(|| answer_without_outcome(run, request).filter(|_| obstacle.is_none())),
+                .or_else(|| {
+                    answer_without_outcome(run, request)
+                        .or_else(|| faults::unusable_redirect(run, request))
+                        .filter(|_| obstacle.is_none())
+                }),
             RequestProgress::Discarded {
                 cause: DiscardCause::Reverted,
                 ..

@@ -13,8 +13,8 @@ use quorate_sim::observer::SimEvent;
 
 use super::Reason;
 use crate::facts::messages::messages_since;
-use crate::outcome::StaleLeader;
 use crate::outcome::order::effect_step;
+use crate::outcome::{Milestone, StaleLeader};
 
 pub(super) fn chosen_value(run: &Run, request: &RequestState) -> Option<Reason> {
     let value = run.cursor().monitor.unlearned_choice()?.1.value;
@@ -44,6 +44,7 @@ pub(super) fn adopted_value(tallies: &Tallies, request: &RequestState) -> Option
         } if (term, Some(proposed_in)) == (round, slot) && value != request.command => {
             Some(Reason::Adopted {
                 proposer,
+                promisers: promises.counted_voters(),
                 value,
                 is_chosen: record.tally.outcome == TallyOutcome::Committed,
             })
@@ -114,6 +115,19 @@ pub(super) fn taken_slot(run: &Run, request: &RequestState, last: &TallyView) ->
             }
         })
     })
+}
+
+/// Explains a write that no node works on, because a later leader's entries have replaced all its copies.
+pub(super) fn overwritten(run: &Run, request: &RequestState) -> Option<Reason> {
+    request.fate.filter(|write| write.holders.is_empty())?;
+    let markers = run.trace().markers.iter();
+    let mut milestones = markers
+        .filter(|it| (request.invoke_step..run.position().step).contains(&it.step))
+        .filter_map(|it| Milestone::of(run, it));
+    let is_discarded = milestones.any(
+        |(_, it)| matches!(it, Milestone::Discarded(entry) if entry.request == Some(request.id)),
+    );
+    is_discarded.then_some(Reason::Overwritten)
 }
 
 /// Explains a request that waits for the lease of a stopped node.
