@@ -316,6 +316,27 @@ fn ending_tells_the_script_and_earlier_results_from_those_of_the_what_if() {
 }
 
 #[test]
+fn ending_omits_a_prepared_repair_that_had_nothing_left_to_do() {
+    let mut user = present_slide("quorums", 2);
+    user.press_keys(&["h"]);
+    click(&mut user);
+    assert!(!ending(&user).contains("as prepared"), "{}", ending(&user));
+}
+
+#[test]
+fn ending_of_a_heal_says_who_has_lost_or_won_the_leadership() {
+    for (lecture, slide, expected) in [
+        ("quorums", 16, "Node 1 stepped down as leader."),
+        ("raft", 12, "Node 5 became the leader with the support of"),
+    ] {
+        let mut user = present_slide(lecture, slide);
+        user.press_keys(&["h"]);
+        click(&mut user);
+        assert!(ending(&user).contains(expected), "{}", ending(&user));
+    }
+}
+
+#[test]
 fn heal_says_what_it_has_not_repaired() {
     for (lecture, slide, expected, misleading) in [
         (

@@ -11,7 +11,8 @@ use quorate_run::{PropertyState, PropertyStatus, RequestState, Run, describe_act
 use quorate_sim::action::{Action, TimedAction};
 
 use super::MAX_EVENTS;
-use crate::outcome::{Activity, Judge, Livelock, Milestone, RequestOutcome, Severity};
+use super::leadership::Leadership;
+use crate::outcome::{Judge, Livelock, Reason, RequestOutcome, Severity};
 use crate::spotlight::UserChoice;
 use crate::stage::{ClusterView, cluster_view, cluster_view_showing, in_flight_messages};
 use crate::status::{Status, StatusLine, status};
@@ -50,16 +51,28 @@ pub struct Ending {
 /// among the presenter's actions, which are `performed`. There are no such actions if only a rule was switched.
 pub fn find_ending(run: &Run, performed: &[TimedAction], start: Micros) -> Ending {
     let mut run = run.copy_to_cursor();
+    let leadership = performed.first().map(|first| {
+        run.seek_to_time(first.at);
+        run.advance_bounded(first.at);
+        Leadership::at_cursor(&run)
+    });
     run.seek_to_time(start);
     run.advance_bounded(start);
     let (at, no_outcome) = play_out(&mut run, performed, start);
     run.seek_to_time(at);
     run.advance_bounded(at);
     let state = State::new(&run, performed, Some(&diagnose(&run)));
-    let mut lines = Vec::from_iter(describe_script(&run, performed));
+    let has_ended = |request: &&RequestOutcome| has_ended_before(&run, request, performed.first());
+    let (earlier, later): (Vec<_>, Vec<_>) = state.requests.iter().partition(has_ended);
+    let reports = earlier
+        .into_iter()
+        .filter_map(|it| state.status.report_on(it));
+    let mut lines = Vec::from_iter(reports.map(|line| msg!("what_if.earlier", line = line)));
+    lines.extend(describe_script(&run, performed));
+    lines.extend(leadership.and_then(|before| before.describe_change(&run, &state.status)));
     let mut is_undecided = no_outcome.is_some();
-    for request in &state.requests {
-        if is_overwritten(&run, request) {
+    for request in later {
+        if request.reason == Some(Reason::Overwritten) {
             let (client, command) = (request.id.client, request.command);
             lines.push(msg!(
                 "what_if.overwritten",
@@ -73,12 +86,7 @@ pub fn find_ending(run: &Run, performed: &[TimedAction], start: Micros) -> Endin
                 .iter()
                 .all(|line| line.request().is_none_or(|it| it.id != request.id));
         } else {
-            let line = state.status.report_on(request);
-            if has_ended_before(&run, request, performed.first()) {
-                lines.extend(line.map(|line| msg!("what_if.earlier", line = line)));
-            } else {
-                lines.extend(line);
-            }
+            lines.extend(state.status.report_on(request));
         }
     }
     lines.extend(describe_guarantees(&run, performed.last()));
@@ -91,10 +99,12 @@ pub fn find_ending(run: &Run, performed: &[TimedAction], start: Micros) -> Endin
 }
 
 /// Returns a line about the script's crashes, partitions and repairs that have followed the presenter's first action.
+/// It omits those that have changed nothing.
 fn describe_script(run: &Run, performed: &[TimedAction]) -> Option<LocalizedMsg> {
     use Action::{HealAll, Isolate, Kill, Partition, Restart};
     let acted_at = performed.first()?.at;
-    let scripted = run.schedule().iter().filter(|it| {
+    let effects = run.trace().faults.during(0..run.position().step);
+    let scripted = effects.iter().filter(|it| {
         let is_visible = matches!(
             it.action,
             Kill(_) | Restart(_) | Partition(_) | Isolate(_) | HealAll
@@ -114,17 +124,6 @@ fn has_ended_before(run: &Run, request: &RequestOutcome, action: Option<&TimedAc
         && answer.zip(action).is_some_and(|((at, response), action)| {
             at <= action.at && response != Response::Indeterminate
         })
-}
-
-/// Returns whether a request's entry has been overwritten, and its client has not sent it again.
-fn is_overwritten(run: &Run, request: &RequestOutcome) -> bool {
-    let mut milestones = run
-        .trace()
-        .markers
-        .iter()
-        .filter_map(|it| Milestone::of(run, it));
-    matches!(request.progress.activity(), Some(Activity::Waiting { .. }))
-        && milestones.any(|(_, it)| matches!(it, Milestone::Discarded(entry) if entry.request == Some(request.id)))
 }
 
 /// Returns the status in a what-if whose last action so far is `last`. If that is a request, its outcome takes the

@@ -6,6 +6,7 @@
 
 mod ending;
 mod highlights;
+mod leadership;
 mod outcomes;
 
 use std::mem::discriminant;
