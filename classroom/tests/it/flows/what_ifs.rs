@@ -8,6 +8,7 @@ use quorate_classroom::lecture::state::store::{LectureEdit, LectureIntent};
 use quorate_classroom::lecture::{self, built_in};
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId, NodeSet};
+use quorate_core::key;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::RoleKind;
 use quorate_run::{RequestState, WriteFate, describe_action};
@@ -333,6 +334,25 @@ fn ending_of_a_heal_says_who_has_lost_or_won_the_leadership() {
         user.press_keys(&["h"]);
         click(&mut user);
         assert!(ending(&user).contains(expected), "{}", ending(&user));
+    }
+}
+
+#[test]
+fn broken_rule_explains_a_violation_from_before_the_slide() {
+    for (slide, is_violated) in [(1, false), (6, true)] {
+        let mut user = open_with_query(&[("lecture", "quorums"), ("step", &slide.to_string())]);
+        user.wait_for("the slide", is_at_rest);
+        user.dispatch(Intent::DisableRule("count_replies_only", true));
+        user.wait_for("the replay", is_at_rest);
+        let what_if = user
+            .session
+            .active_run()
+            .what_if()
+            .expect("a rule is broken");
+        assert_eq!(
+            what_if.warnings.contains(&key!("what_if.replayed")),
+            is_violated
+        );
     }
 }
 

@@ -8,8 +8,8 @@
 use quorate_core::i18n::{Lang, TextKey, render};
 use quorate_core::ids::{Micros, NodeSet};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::msg;
 use quorate_core::op::AdminCommand;
+use quorate_core::{key, msg};
 use quorate_protocol_api::view_model::SafetyRule;
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::Scenario;
@@ -30,6 +30,7 @@ pub(super) type EndingCache = Memo<(Vec<TimedAction>, Vec<TimedAction>, Micros),
 pub struct WhatIf {
     pub title: LocalizedMsg,
     /// What can go wrong without each rule that has been disabled. This particular run may not show that.
+    /// If it has already violated a guarantee, a last warning says that it was replayed from its start.
     pub warnings: Vec<TextKey>,
 }
 
@@ -139,11 +140,20 @@ impl ActiveRun {
 
     /// Returns the what-if, if the presenter has switched a rule or has acted on the current branch.
     pub fn what_if(&self) -> Option<WhatIf> {
-        self.document.presented.as_ref()?;
+        let presented = self.document.presented.as_ref()?;
         let disabled = self
             .switched_rules()
             .filter(|(_, is_disabled)| *is_disabled);
-        let warnings = disabled.map(|(rule, _)| rule.hint).collect();
+        let mut warnings: Vec<TextKey> = disabled.map(|(rule, _)| rule.hint).collect();
+        let began_at = presented.moment.cursor.unwrap_or_default().at;
+        let mut violations = self
+            .panels()
+            .properties
+            .iter()
+            .filter_map(|it| it.violated_at);
+        if !warnings.is_empty() && violations.any(|it| it.at <= began_at) {
+            warnings.push(key!("what_if.replayed"));
+        }
         let switches = self.switched_rules().map(|(rule, is_disabled)| {
             // A rule's name describes the protocol without it.
             if is_disabled {

@@ -209,13 +209,14 @@ impl Status {
             lines.truncate(1);
         }
         let clause = |line: &StatusLine| match line {
-            // The stage shows the evidence, unless that is the order of two requests.
-            StatusLine::Violated { state, .. } if state.property.id != PropertyId::Linearizable => {
-                Clause {
-                    body: None,
-                    ..self.clause(line)
-                }
-            }
+            // The stage shows the evidence, unless that is past or the order of two requests.
+            StatusLine::Violated {
+                state,
+                is_earlier: false,
+            } if state.property.id != PropertyId::Linearizable => Clause {
+                body: None,
+                ..self.clause(line)
+            },
             _ => self.clause(line),
         };
         lines.into_iter().map(clause).collect()
