@@ -7,13 +7,18 @@ use quorate_session::Session;
 
 use super::Press;
 use crate::extension::ClassroomSession as _;
+use crate::overlap::state::IntersectionOverlay;
 
 /// Describes the next press of the clicker's forward button, and returns whether it gives away an answer.
 pub fn announce_press(session: &Session) -> (LocalizedMsg, bool) {
     let (scene, active) = (session.scene(), session.active_run());
+    let is_playing = active.requested_stop().is_some()
+        || scene
+            .intersection
+            .is_some_and(IntersectionOverlay::is_playing);
     let text = match scene.next_press(session) {
         _ if session.presentation().blacked_out => msg!("speaker.press.unblank"),
-        _ if active.requested_stop().is_some() => msg!("speaker.press.playing"),
+        _ if is_playing => msg!("speaker.press.playing"),
         _ if active.has_what_if_ended() => msg!("speaker.press.back"),
         _ if active.what_if().is_some() => msg!("speaker.press.what_if"),
         Press::NextSlide if is_last(session) => msg!("presentation.last_slide"),

@@ -15,6 +15,7 @@ use crate::extension::{ClassroomIntent, Controller, dialogs};
 use crate::lecture::state::SlideIntent;
 use crate::lecture::{Lecture, built_in};
 use crate::lesson::state::position::{CoursePosition, LecturePosition};
+use crate::overlap::state::IntersectionIntent;
 
 impl Controller<'_> {
     /// Returns the player's intent that a key in the speaker window stands for, if there is one.
@@ -219,7 +220,10 @@ impl Controller<'_> {
             .or_else(|| self.classroom.key_binding(player, &key, shift))
             .or_else(|| player.run_binding(&key, shift))?;
         let is_allowed = match ClassroomIntent::of(&intent) {
-            Some(ClassroomIntent::Learn(_)) => true,
+            Some(
+                ClassroomIntent::Learn(_)
+                | ClassroomIntent::Intersection(IntersectionIntent::ToggleNode(_)),
+            ) => true,
             Some(ClassroomIntent::Slide(intent)) => !matches!(
                 intent,
                 SlideIntent::SlideList(_) | SlideIntent::OpenSpeakerWindow

@@ -74,8 +74,10 @@ impl SlideControls {
             "home" => SlideIntent::GoToSlide(0),
             "g" => SlideIntent::SlideList(true),
             "enter" => SlideIntent::GoToSlide(self.typed_slide?.checked_sub(1)?),
-            // A digit selects a node while a tool is active. Otherwise it is part of a slide number.
-            _ if scene.active.pointer() != PointerMode::Select => return None,
+            // A digit selects a node for a tool or for one of two quorums. Otherwise it is part of a slide number.
+            _ if scene.active.pointer() != PointerMode::Select || scene.intersection.is_some() => {
+                return None;
+            }
             _ => SlideIntent::Digit(key.parse().ok()?),
         })
     }

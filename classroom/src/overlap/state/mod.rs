@@ -17,6 +17,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_sim::scenario::Scenario;
+use serde::{Deserialize, Serialize};
 
 use super::design::{Design, Field, Preset};
 pub use labels::CardText;
@@ -75,8 +76,31 @@ impl IntersectionIntent {
     }
 }
 
-/// The index of a step of the tutorial, and the two quorums.
-pub(crate) type Picks = (u8, NodeSet, NodeSet);
+/// What another window needs to draw a picture of the tutorial.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Picks {
+    /// The index of the tutorial's step.
+    step: u8,
+    quorums: [NodeSet; 2],
+    is_revealed: bool,
+}
+
+impl Picks {
+    /// Returns a picker with the same picture, or `None` if the rule is the user's own.
+    pub(crate) fn restore(self) -> Option<QuorumPicker> {
+        let step = *TutorialStep::ALL.get(usize::from(self.step))?;
+        let mut picker = (step != TutorialStep::CustomRule).then(|| QuorumPicker::new(step))?;
+        let [first, second] = self.quorums;
+        picker.first = first;
+        for node in second.iter() {
+            picker.toggle_node(node);
+        }
+        if self.is_revealed {
+            picker.settle();
+        }
+        Some(picker)
+    }
+}
 
 /// The quorum intersection overlay, with its undo history.
 #[derive(Clone, PartialEq, Debug)]
@@ -151,19 +175,17 @@ impl IntersectionOverlay {
         picker
     }
 
-    /// Returns what identifies the picture at rest among those that a remote control leads to.
     pub(crate) fn picks(&self) -> Picks {
-        let picker = self.settled();
-        (picker.step as u8, picker.first, picker.second)
+        Picks {
+            step: self.picker.step as u8,
+            quorums: [self.picker.first, self.picker.second],
+            is_revealed: self.picker.is_revealed(),
+        }
     }
 
-    /// Returns the picker at rest that has these [picks](Self::picks), if a remote control leads there.
-    pub(crate) fn clicked_to(picks: Picks) -> Option<QuorumPicker> {
-        let mut overlay = IntersectionOverlay::majority();
-        while overlay.picks() != picks {
-            overlay.click_forward().then_some(())?;
-        }
-        Some(overlay.settled())
+    /// Returns `true` while an animation has yet to show its result.
+    pub(crate) fn is_playing(&self) -> bool {
+        self.picker.is_auto_trying() || self.picker.is_complete() && !self.picker.is_revealed()
     }
 
     /// Applies a change so that it can be undone.

@@ -3,8 +3,8 @@
 
 use quorate_classroom::extension::ClassroomSession as _;
 use quorate_classroom::lecture;
-use quorate_classroom::lecture::state::announce_press;
 use quorate_classroom::lecture::state::store::LectureIntent;
+use quorate_classroom::lecture::state::{SlideIntent, announce_press};
 use quorate_classroom::lesson::state::LearnIntent;
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{ClientId, Micros, NodeId};
@@ -325,6 +325,34 @@ fn speaker_is_told_when_a_press_does_not_go_on() {
     let mut user = open_with_query(&[("lesson", "partitions"), ("view", "present")]);
     user.press_keys(&["PageDown"; 100]);
     assert_eq!(announced(&mut user), key!("presentation.last_slide"));
+}
+
+#[test]
+fn speaker_picks_quorums_by_number_and_is_told_while_they_move() {
+    let mut user = open_with_query(&[("lecture", "quorums"), ("step", "5")]);
+    let picker = |user: &TestUser| {
+        let overlay = user.session.scene().intersection;
+        overlay.expect("the slide has two quorums").picker().clone()
+    };
+    let is_playing =
+        |user: &TestUser| announce_press(&user.session).0.key == key!("speaker.press.playing");
+    user.press_keys(&["1", "4", "5"]);
+    for key in ["2", "3", "4"] {
+        user.dispatch(SlideIntent::SpeakerKey(key.to_owned(), false).into());
+    }
+    assert_eq!(Vec::from_iter(picker(&user).shared().iter()), [NodeId(3)]);
+    // The first animation pulls them apart, and the second tries all other groups.
+    for _ in 0..2 {
+        assert!(is_playing(&user));
+        user.wait_for("the result", |session| {
+            session
+                .scene()
+                .intersection
+                .is_some_and(|it| !it.is_moving())
+        });
+        assert!(!is_playing(&user));
+        user.press_keys(&["PageDown"]);
+    }
 }
 
 #[test]

@@ -296,7 +296,7 @@ impl SpeakerView {
                     <b data-testid="elapsed-time">{ elapsed_text(state) }</b>
                     <span>{ position.and_then(|position| schedule_status(position, state)) }</span>
                     <span class="spacer" />
-                    <span data-testid="speaker-slide">{ position.map(|position| slide_number(position, lang)) }</span>
+                    <span data-testid="speaker-slide">{ position.filter(|it| is_numbered(it)).map(|it| slide_number(it, lang)) }</span>
                 </header>
                 <section class="speaker-room">
                     <h2>{ t(lang, if state.blacked_out { key!("speaker.black") } else { key!("speaker.screen") }) }</h2>

@@ -12,7 +12,7 @@ use crate::extension::ClassroomSession as _;
 use crate::lecture::state::announce_press;
 use crate::lecture::ui::presentation::{lettered_options, step_text};
 use crate::lesson::LessonStep;
-use crate::overlap::state::{IntersectionOverlay, Picks};
+use crate::overlap::state::Picks;
 use crate::overlap::ui::IntersectionPicture;
 
 /// The size in pixels for which the picture of two quorums is laid out.
@@ -69,7 +69,7 @@ impl RoomText {
 fn caption(session: &Session) -> Option<String> {
     let (scene, lang) = (session.scene(), session.lang());
     if let Some(overlay) = scene.intersection {
-        return Some(render(&overlay.settled().card_text().caption, lang));
+        return Some(render(&overlay.picker().card_text().caption, lang));
     }
     if scene.active.constraints().chrome.covers_stage {
         return None;
@@ -88,9 +88,9 @@ fn caption(session: &Session) -> Option<String> {
         .or_else(sentence)
 }
 
-/// Renders the picture of two quorums, unless the presenter has picked them by hand.
+/// Renders the picture of two quorums, unless the presenter has designed their rule.
 pub(super) fn intersection(picks: Picks, context: AppContext) -> Option<Html> {
-    let pair = IntersectionOverlay::clicked_to(picks)?.render_data();
+    let pair = picks.restore()?.render_data();
     let viewport = Viewport::from_pixels(INTERSECTION_SIZE.0, INTERSECTION_SIZE.1);
     Some(html! { <IntersectionPicture {pair} {viewport} reduced_motion=true {context} /> })
 }

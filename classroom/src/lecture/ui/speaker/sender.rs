@@ -68,7 +68,7 @@ fn replacement_text(session: &Session) -> Option<Vec<String>> {
             .chain(session.scene().shown_lines());
         return Some(lines.map(|line| line.in_lang(lang).to_owned()).collect());
     }
-    let card = session.scene().intersection?.settled().card_text();
+    let card = session.scene().intersection?.picker().card_text();
     let lines = [Some(card.heading), card.body].into_iter().flatten();
     Some(lines.map(|message| render(&message, lang)).collect())
 }
