@@ -3,6 +3,8 @@
 //! Commands are accepted only from the parent window, and only from the origin named in the query
 //! string. Event and field names are part of the public API, which `docs/embedding.md` describes.
 
+use std::cell::Cell;
+
 use gloo::events::EventListener;
 use gloo::utils::window;
 use js_sys::{Object, Reflect};
@@ -40,6 +42,8 @@ pub(super) struct ParentWindow {
     window: Option<Window>,
     /// Presentation remote keys control the run rather than the parent page.
     captures_keys: bool,
+    /// The frame has blanked a reveal.js deck, which does not report its state.
+    is_deck_blank: Cell<bool>,
     /// The `ready` event has been posted.
     is_ready: bool,
     pub(super) last_posted: LastPosted,
@@ -111,6 +115,7 @@ impl ParentWindow {
             origin,
             window: parent,
             captures_keys: is_top_level || query.split(['?', '&']).any(|part| part == "keys"),
+            is_deck_blank: Cell::new(false),
             is_ready: false,
             last_posted: LastPosted::default(),
             commands_this_frame: 0,
@@ -136,8 +141,25 @@ impl ParentWindow {
 
     /// Passes a key on to a parent reveal.js deck. Its API accepts messages from any origin.
     fn press_in_deck(&self, key: &str) {
-        let message = embed::deck_message(key).filter(|_| self.captures_keys);
-        if let (Some(window), Some(message)) = (&self.window, message) {
+        if let Some(message) = embed::deck_message(key) {
+            self.post_to_deck(message);
+        }
+    }
+
+    /// Shows the deck again if it is blank and `key` is a clicker's, which must not move the run unseen.
+    /// Returns `true` if it does.
+    pub(super) fn unblank_deck(&self, key: &str) -> bool {
+        let is_unblanking = embed::clicker_intent(key).is_some() && self.is_deck_blank.take();
+        if is_unblanking {
+            self.post_to_deck(embed::UNBLANK_DECK);
+        }
+        is_unblanking
+    }
+
+    fn post_to_deck(&self, message: &str) {
+        if let Some(window) = self.window.as_ref().filter(|_| self.captures_keys) {
+            self.is_deck_blank
+                .update(|is_blank| is_blank != (message == embed::TOGGLE_BLANK_DECK));
             window
                 .post_message(&message.into(), "*")
                 .unwrap_or_default();

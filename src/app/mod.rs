@@ -280,6 +280,9 @@ impl App {
     fn handle(&mut self, msg: Msg) -> bool {
         let changed = match msg {
             Msg::Intent(intent) => self.dispatch(intent),
+            Msg::Key(key, _) if self.parent.as_ref().is_some_and(|it| it.unblank_deck(&key)) => {
+                false
+            }
             Msg::Key(key, shift) => {
                 self.expedite_recovery_link();
                 let effects = self.session.on_key(&key, shift);

@@ -226,6 +226,19 @@ test("the guide's live demo tells its whole story in a reveal.js deck", async ({
     }
   });
 
+  await test.step("the clicker ends a blank screen, and does not move the run behind it", async () => {
+    const run = frame.getByTestId("run");
+    const step = await run.getAttribute("data-step");
+    for (const [key, isBlank] of [
+      ["b", true],
+      ["PageUp", false],
+    ]) {
+      await press(page, key);
+      await expect.poll(() => page.evaluate(() => globalThis.Reveal.isPaused())).toBe(isBlank);
+    }
+    await expect(run).toHaveAttribute("data-step", step);
+  });
+
   await test.step("Escape opens and closes the deck's overview", async () => {
     for (const isOverview of [true, false]) {
       await press(page, "Escape");

@@ -153,7 +153,7 @@ fn is_allowed_when_embedded(intent: &Intent) -> bool {
 
 /// Maps clicker and arrow keys to navigation. These keys go to the embedding page, which may be a
 /// slide deck, unless [`EmbedConfig::captures_keys`] is set.
-fn clicker_intent(key: &str) -> Option<PresentIntent> {
+pub fn clicker_intent(key: &str) -> Option<PresentIntent> {
     match key {
         "PageDown" | "ArrowRight" => Some(PresentIntent::Forward),
         "PageUp" | "ArrowLeft" => Some(PresentIntent::Back),
@@ -161,12 +161,16 @@ fn clicker_intent(key: &str) -> Option<PresentIntent> {
     }
 }
 
+/// The message that blanks a reveal.js deck, or shows it again.
+pub const TOGGLE_BLANK_DECK: &str = r#"{"method":"togglePause"}"#;
+pub const UNBLANK_DECK: &str = r#"{"method":"togglePause","args":[false]}"#;
+
 /// Returns the message with which a reveal.js deck acts on a key that the frame has not handled, if it needs one.
 pub fn deck_message(key: &str) -> Option<&'static str> {
     Some(match (clicker_intent(key), key) {
         (Some(PresentIntent::Back), _) => r#"{"method":"prev"}"#,
         (Some(_), _) => r#"{"method":"next"}"#,
-        (None, "b" | "B" | ".") => r#"{"method":"togglePause"}"#,
+        (None, "b" | "B" | ".") => TOGGLE_BLANK_DECK,
         (None, "Escape") => r#"{"method":"triggerKey","args":[27]}"#,
         (None, "f" | "F") => r#"{"method":"triggerKey","args":[70]}"#,
         (None, "s" | "S") => r#"{"method":"triggerKey","args":[83]}"#,
