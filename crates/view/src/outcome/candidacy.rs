@@ -1,8 +1,10 @@
 //! Why a node stands for election, and against whom.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_protocol_api::tally::Subject;
+use quorate_protocol_api::tally::{Subject, TallyOutcome};
 use quorate_protocol_api::view_model::TallyView;
+use quorate_run::Run;
+use quorate_run::tallies::Tallies;
 use quorate_sim::observer::SimEvent;
 
 use super::Judge;
@@ -20,6 +22,14 @@ pub struct Candidacy {
     pub unheard_leader: Option<NodeId>,
     /// Whether that node still leads the candidate's side.
     pub is_leader_in_office: bool,
+}
+
+/// Returns the voters of the last election that `node` has won, unless that was before `step`.
+pub(crate) fn electors_since(run: &Run, node: NodeId, step: u64) -> Option<NodeSet> {
+    let tallies = Tallies::new(run);
+    let mut attempts = tallies.attempts(node);
+    let won = attempts.find(|it| it.step >= step && it.tally.outcome == TallyOutcome::Elected)?;
+    Some(won.tally.counted_voters())
 }
 
 impl Judge<'_> {

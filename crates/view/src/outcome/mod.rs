@@ -53,6 +53,7 @@ pub(crate) use attempt::AttemptState;
 pub use attempt::{Attempt, AttemptOutcome, Decider, Discard};
 pub use ballot::{NoVote, NoVoteCause};
 pub use candidacy::Candidacy;
+pub(crate) use candidacy::electors_since;
 pub use client::ClientOutcome;
 pub(crate) use client::is_refuted;
 pub(crate) use contrast::{Contrast, MinorityEnding};

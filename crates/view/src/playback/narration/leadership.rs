@@ -4,10 +4,9 @@ use quorate_core::ids::NodeSet;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_protocol_api::inspect::Inspect as _;
-use quorate_protocol_api::tally::TallyOutcome;
 use quorate_run::Run;
-use quorate_run::tallies::Tallies;
 
+use crate::outcome::electors_since;
 use crate::status::{Status, StatusLine};
 use crate::wording::sentences;
 
@@ -49,11 +48,7 @@ impl Leadership {
             .newest_leader()
             .filter(|node| !self.leaders.contains(*node));
         let election = successor.and_then(|node| {
-            let tallies = Tallies::new(run);
-            let mut attempts = tallies.attempts(node);
-            let won = attempts
-                .find(|it| it.step >= self.step && it.tally.outcome == TallyOutcome::Elected)?;
-            let voters = won.tally.counted_voters();
+            let voters = electors_since(run, node, self.step)?;
             Some(msg!(
                 "what_if.elected",
                 node = node,
