@@ -215,7 +215,11 @@ async function registerServiceWorker() {
 function followSlides() {
   window.addEventListener("message", ({ source, data }) => {
     if (source !== parent) return;
-    if (data === "slide:start") window.focus();
+    if (data === "slide:start") {
+      // The app starts too late to get the first notice itself.
+      document.documentElement.dataset.deck = "reveal";
+      window.focus();
+    }
     if (data === "slide:stop") parent.focus();
   });
   // A frame that loads lazily may have missed the notice. This makes the deck repeat it for the current slide.

@@ -6,7 +6,7 @@
 use std::cell::Cell;
 
 use gloo::events::EventListener;
-use gloo::utils::window;
+use gloo::utils::{document_element, window};
 use js_sys::{Object, Reflect};
 use quorate_core::i18n::{render, t};
 use quorate_core::localized::LocalizedMsg;
@@ -149,7 +149,10 @@ impl ParentWindow {
     /// Shows the deck again if it is blank and `key` is a clicker's, which must not move the run unseen.
     /// Returns `true` if it does.
     pub(super) fn unblank_deck(&self, key: &str) -> bool {
-        let is_unblanking = embed::clicker_intent(key).is_some() && self.is_deck_blank.take();
+        // Any other parent may have ignored the key that blanks the screen.
+        let is_in_deck = document_element().has_attribute("data-deck");
+        let is_unblanking =
+            is_in_deck && embed::clicker_intent(key).is_some() && self.is_deck_blank.take();
         if is_unblanking {
             self.post_to_deck(embed::UNBLANK_DECK);
         }
