@@ -230,10 +230,10 @@ impl Judge<'_> {
             }
             RequestProgress::TimedOut { obstacle, .. } => rivals::chosen_value(run, request)
                 .or_else(|| faults::interrupted_count(run, request, obstacle.as_ref()))
-                .or_else(|| {
-                    answer_without_outcome(run, request)
-                        .or_else(|| faults::unusable_redirect(run, request))
-                        .filter(|_| obstacle.is_none())
+                .or_else(|| match obstacle {
+                    None => answer_without_outcome(run, request)
+                        .or_else(|| faults::unusable_redirect(run, request)),
+                    Some(_) => None,
                 }),
             RequestProgress::Discarded {
                 cause: DiscardCause::Reverted,

@@ -120,9 +120,11 @@ pub(super) fn taken_slot(run: &Run, request: &RequestState, last: &TallyView) ->
 /// Explains a write that no node works on, because a later leader's entries have replaced all its copies.
 pub(super) fn overwritten(run: &Run, request: &RequestState) -> Option<Reason> {
     request.fate.filter(|write| write.holders.is_empty())?;
-    let markers = run.trace().markers.iter();
+    let markers = &run.trace().markers;
+    let first = markers.partition_point(|it| it.step < request.invoke_step);
     let mut milestones = markers
-        .filter(|it| (request.invoke_step..run.position().step).contains(&it.step))
+        .range(first..)
+        .take_while(|it| it.step < run.position().step)
         .filter_map(|it| Milestone::of(run, it));
     let is_discarded = milestones.any(
         |(_, it)| matches!(it, Milestone::Discarded(entry) if entry.request == Some(request.id)),
